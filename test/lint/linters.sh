@@ -33,7 +33,7 @@ tidy() {
 	clang-tidy --quiet "${checks[@]}" "$1" -- "${flags[@]}" -DBF_DEBUG -Xclang -analyzer-config -Xclang max-nodes=40000
 }
 
-# lint FILE ...: takes one file, or several of Perl. If several fail together, each is judged alone.
+# lint FILE ...: takes one file, or several Perl files. If several fail together, each is judged alone.
 lint() {
 	local said file
 
