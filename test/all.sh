@@ -143,7 +143,7 @@ sources() {
 }
 
 unit() {
-	step unit-build work build_programs unit && step unit-all sum build/core/unit
+	step unit-build work build_programs unit-checked && step unit-all sum build/core/unit-checked
 }
 
 sanitized() {

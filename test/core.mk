@@ -112,9 +112,10 @@ $(PROGRAMS): $(PRODUCT_CORE)
 
 # Their own objects are apart from those of `make core`, which another suite may be compiling.
 program_objects = $(1:%.c=$(BUILD)/programs/%.o)
+COMPILE_PROGRAM = $(CCACHE) $(CORE_CC) $(CORE_CFLAGS) -Wno-maybe-uninitialized $(if $(filter test/unit/test_%,$<),-O0,-O2) -MMD -MP -c $< -o $@
 $(BUILD)/programs/%.o: %.c
 	@mkdir -p $(@D)
-	$(CCACHE) $(CORE_CC) $(CORE_CFLAGS) -Wno-maybe-uninitialized $(if $(filter test/unit/test_%,$<),-O0,-O2) -MMD -MP -c $< -o $@
+	$(COMPILE_PROGRAM)
 
 $(BUILD)/core/unit: $(call program_objects,$(filter-out $(CORE_SRC),$(UNIT_SRC))) $(BUILD)/core/sources
 # Makes Iceberg tables with very many files.
@@ -124,6 +125,18 @@ $(BUILD)/core/large_table: $(call program_objects,test/bench/large_table.c test/
 $(BUILD)/core/parquet_write: $(call program_objects,test/bench/parquet_write.c test/unit/lib/host_posix.c)
 # Measures the SIMD kernels.
 $(BUILD)/core/kernels: $(call program_objects,test/bench/kernels.c)
+
+# The unit tests once more, on the core that CHECKED=1 has built with assertions.
+CHECKED_CORE = build/checked/pg/core.a
+$(CHECKED_CORE): always
+	@CHECKED=1 PG= SANITIZE= test/tools/stage.sh core
+
+$(BUILD)/programs/checked/%.o: %.c
+	@mkdir -p $(@D)
+	$(COMPILE_PROGRAM) -DBF_DEBUG
+
+$(BUILD)/core/unit-checked: $(call program_objects,$(addprefix checked/,$(filter-out $(CORE_SRC),$(UNIT_SRC)))) $(CHECKED_CORE) $(BUILD)/core/sources
+	$(CORE_CC) $(filter %.o %.a,$^) $(TEST_LIBS) -o $@
 
 .PHONY: unit-release large-table parquet-write
 unit-release: $(BUILD)/core/unit ## Unit tests of the core as users get it (FILTER=name)
