@@ -50,6 +50,8 @@ build_programs() {
 	flock -o "$ROOT/build/programs.lock" make --no-print-directory -s -j"${JOBS:-$(nproc)}" -C "$ROOT" "${@/#/build/core/}"
 }
 
+# test/tools/venv.sh installs no bytecode, so Python has to keep what it compiles.
+unset PYTHONDONTWRITEBYTECODE
 # Maven ends before Java's optimizing compiler would pay off.
 export MAVEN_OPTS=${MAVEN_OPTS:--XX:TieredStopAtLevel=1}
 
