@@ -1,6 +1,6 @@
 #!/bin/bash
 # Makes a virtual environment with these Python packages, unless it has them already. Several suites may ask for one at once.
-#   test/tools/venv.sh DIR PACKAGE ...
+#   test/tools/venv.sh DIR PACKAGE ...     replaces whatever else DIR holds
 # Modules are compiled when they are first imported, so run its interpreter without -B.
 set -e
 installer=$(cd "$(dirname "$0")/../.." && pwd)/build/venv/pip
