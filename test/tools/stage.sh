@@ -110,7 +110,7 @@ for sql in "$ROOT"/sql/bifang_fdw--*.sql; do
 done
 
 # What the server itself reads in tests has to be where its user can go.
-if ! diff -rq "$ROOT/test/data" "$RUN/data" >/dev/null 2>&1; then
+if ! diff -rq -x __pycache__ "$ROOT/test/data" "$RUN/data" >/dev/null 2>&1; then
 	rm -rf "$RUN/data"
 	cp -a "$ROOT/test/data" "$RUN/data"
 	chmod -R a+rX "$RUN/data"
