@@ -230,6 +230,13 @@ LEFT JOIN LATERAL (
 COMMENT ON COLUMN bifang.lag.problem IS 'A conflict with an outside catalog, the danger to an embedded table, or why the table could not be examined.';
 COMMENT ON COLUMN bifang.lag.alert IS 'NULL if all is well, else stopped, starved, overdue or embedded.';
 
+-- What tools see ----------------------------------------------------------------------------------
+
+CREATE FUNCTION bifang.is_listed("table" oid) RETURNS boolean
+	LANGUAGE C STABLE STRICT PARALLEL RESTRICTED AS 'MODULE_PATHNAME', 'bifang_is_listed';
+COMMENT ON FUNCTION bifang.is_listed(oid) IS 'The filter in query plans that adds managed lake tables to pg_tables.';
+GRANT EXECUTE ON FUNCTION bifang.is_listed(oid) TO PUBLIC;
+
 -- The end -----------------------------------------------------------------------------------------
 
 -- This comes last, because it needs every table of the new version.

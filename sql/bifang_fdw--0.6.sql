@@ -870,6 +870,13 @@ CREATE FUNCTION bifang.is_current(VARIADIC "any") RETURNS boolean
 COMMENT ON FUNCTION bifang.is_current("any") IS
 	'The filter in query plans that hides the rows which newer records of a topic replace or delete. It cannot be called directly.';
 
+-- What tools see ----------------------------------------------------------------------------------
+
+CREATE FUNCTION bifang.is_listed("table" oid) RETURNS boolean
+	LANGUAGE C STABLE STRICT PARALLEL RESTRICTED AS 'MODULE_PATHNAME', 'bifang_is_listed';
+COMMENT ON FUNCTION bifang.is_listed(oid) IS 'The filter in query plans that adds managed lake tables to pg_tables.';
+GRANT EXECUTE ON FUNCTION bifang.is_listed(oid) TO PUBLIC;
+
 -- Views -------------------------------------------------------------------------------------------
 -- A role sees the tables that it could read: those with a foreign table that it may SELECT from, and
 -- all tables of a catalog whose server it has USAGE on. Jobs and ledgers of dropped tables go with

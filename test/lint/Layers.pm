@@ -43,7 +43,8 @@ my @pg = (
 	[catalog => qw(server)],
 	[table => qw(server convert catalog)],
 	[scan => qw(server convert expr catalog table)],
-	[query => qw(server convert expr catalog scan)],
+	[facade => qw(server catalog scan)],
+	[query => qw(server convert expr catalog scan facade)],
 	[dml => qw(server convert expr catalog table scan query)],
 	[outside => qw(server catalog table scan dml)],
 	[maintain => qw(server catalog table scan dml outside)],
@@ -52,7 +53,7 @@ my @pg = (
 	[worker => qw(server catalog table dml outside maintain ingest)],
 	[admin => qw(server convert catalog table scan dml outside maintain ddl ingest worker)],
 	[rest => qw(server convert catalog table maintain ddl worker admin)],
-	[entry => qw(server catalog table scan query dml outside maintain ddl ingest worker admin)]);
+	[entry => qw(server catalog table scan facade query dml outside maintain ddl ingest worker admin)]);
 
 # The subfolders of each divided folder of src/pg, from the bottom to the top. "." stands for the folder's own files.
 my %subfolders = (

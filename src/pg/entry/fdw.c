@@ -8,11 +8,19 @@
 #include "pg/dml/change/statements.h"
 #include "pg/dml/hooks.h"
 #include "pg/entry/internal.h"
+#include "pg/facade/ctid_ranges.h"
 #include "pg/query/fdw.h"
 #include "pg/scan/read/kind.h"
 #include "pg/table/write/modify.h"
 
 PG_FUNCTION_INFO_V1(bifang_fdw_handler);
+
+static void
+size_scan(PlannerInfo *root, RelOptInfo *rel, Oid relid)
+{
+	bifang_resolve_ctid_ranges(root, rel);
+	bifang_overlay_rel_size(root, rel, relid);
+}
 
 static void
 begin_scan(ForeignScanState *node, int eflags)
@@ -40,7 +48,7 @@ bifang_fdw_handler(PG_FUNCTION_ARGS)
 {
 	FdwRoutine *r = makeNode(FdwRoutine);
 
-	r->GetForeignRelSize = bifang_overlay_rel_size;
+	r->GetForeignRelSize = size_scan;
 	r->GetForeignPaths = bifangGetForeignPaths;
 	r->GetForeignPlan = bifangGetForeignPlan;
 	r->BeginForeignScan = begin_scan;

@@ -22,6 +22,7 @@
 #include "pg/ddl/events.h"
 #include "pg/ddl/utility/utility.h"
 #include "pg/dml/hooks.h"
+#include "pg/facade/listing.h"
 #include "pg/ingest/hooks.h"
 #include "pg/query/hooks.h"
 #include "pg/server/dump_script.h"
@@ -94,6 +95,8 @@ on_relation_info(PlannerInfo *root, BIFANG_RELATION_PARAMETERS)
 
 	if (next_relation_info != NULL)
 		next_relation_info(root, BIFANG_RELATION_ARGUMENTS);
+	if (relid == RelationRelationId)
+		bifang_widen_pg_tables(root, rel->relid);
 	bifang_foreach (const IndexOptInfo, index, rel->indexlist)
 		is_parent &= !index->unique; /* such a parent has no foreign partition */
 	if (is_ours || is_parent)

@@ -3,6 +3,7 @@
  */
 #include "pg/query/fdw.h"
 
+#include "pg/facade/ctid_ranges.h"
 #include "pg/query/executor/internal.h"
 #include "pg/server/version.h"
 
@@ -81,6 +82,8 @@ store_row(ForeignScanState *node)
 	n_with_nulls = n->n_with_nulls;
 	if (unlikely(slice->ctids != NULL))
 		slot->tts_tid = slice->ctids[row];
+	else
+		bifang_set_placeholder_ctid(slot);
 	for (uint32 i = 0; i < n->n_far && row + ROWS_AHEAD < slice->n; i++)
 		__builtin_prefetch(DatumGetPointer(n->far[i][row + ROWS_AHEAD]));
 	for (uint32 i = 0; i < n_with_nulls; i++)

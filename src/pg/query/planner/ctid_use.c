@@ -13,6 +13,7 @@
 #include "utils/lsyscache.h"
 #include "utils/rel.h"
 
+#include "pg/facade/ctid_ranges.h"
 #include "pg/server/lists.h"
 #include "pg/server/version.h"
 
@@ -166,11 +167,30 @@ needs_tid_values(Node *node, void *query)
 	return has_tid_type(node) || expression_tree_walker(node, needs_tid_values, query);
 }
 
+/* Returns the targets that are more than a column, or a column as text. */
+static List *
+computed_targets(const Query *query)
+{
+	List *computed = NIL;
+
+	bifang_foreach_node (TargetEntry, target, query->targetList)
+	{
+		const Expr *e = target->expr;
+
+		if (!IsA(IsA(e, CoerceViaIO) ? ((const CoerceViaIO *) e)->arg : e, Var))
+			computed = lappend(computed, target);
+	}
+	return computed;
+}
+
 static bool
 query_needs_tid_values(const PlannerInfo *root, const RelOptInfo *rel, List *clauses)
 {
 	Query *query = root->parse;
 
+	if (bifang_returns_ctid_range(root))
+		return needs_tid_values(
+			(Node *) list_make3(clauses, computed_targets(query), query->havingQual), query);
 	/* A branch of UNION ALL computes expressions that the query does not have. */
 	bifang_foreach (Node, expr, rel->reltarget->exprs)
 		if (!IsA(expr, Var) && needs_tid_values(expr, query))

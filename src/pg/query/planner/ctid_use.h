@@ -3,7 +3,8 @@
  *
  * Rows have a ctid only inside one UPDATE or DELETE of a lake table (scan/read/ctid.h). Wherever a
  * ctid could leave that statement or come from outside, it would name another row, so it is
- * refused. A query may still count ctids, and number rows in their order.
+ * refused. A query may still count ctids, number rows in their order, and read a range of them
+ * (facade/ctid_ranges.h).
  */
 #ifndef BIFANG_PG_QUERY_PLANNER_CTID_USE_H
 #define BIFANG_PG_QUERY_PLANNER_CTID_USE_H
