@@ -176,17 +176,15 @@ may_read(const ResultRelInfo *rri, const char *column)
 				ACLCHECK_OK);
 }
 
-void
-bifang_keys_refuse_duplicate(ResultRelInfo *rri, const BifangBinding *to, const BifangKey *key,
-							 const TupleTableSlot *slot)
+char *
+bifang_keys_describe(const ResultRelInfo *rri, const BifangBinding *to, const BifangKey *key,
+					 const TupleTableSlot *slot)
 {
 	Relation rel = rri->ri_RelationDesc;
 	StringInfoData names;
 	StringInfoData values;
 	bool readable = true;
 
-	/* As with a B-tree, a transaction that saw the key free gets a serialization failure. */
-	bifang_conflicts_write_table(key->table_id);
 	initStringInfo(&names);
 	initStringInfo(&values);
 	for (int32 i = 0; i < key->is.n; i++)
@@ -201,12 +199,22 @@ bifang_keys_refuse_duplicate(ResultRelInfo *rri, const BifangBinding *to, const 
 						 OidOutputFunctionCall(bifang_output_function(att->atttypid),
 											   slot->tts_values[attnum - 1]));
 	}
-	ereport(ERROR,
-			(errcode(ERRCODE_UNIQUE_VIOLATION),
-			 errmsg("duplicate key value violates the primary key of \"%s\"",
-					RelationGetRelationName(rel)),
-			 readable ? errdetail("Key (%s)=(%s) already exists.", names.data, values.data) : 0,
-			 errtable(rel)));
+	return readable ? psprintf("(%s)=(%s)", names.data, values.data) : NULL;
+}
+
+void
+bifang_keys_refuse_duplicate(ResultRelInfo *rri, const BifangBinding *to, const BifangKey *key,
+							 const TupleTableSlot *slot)
+{
+	Relation rel = rri->ri_RelationDesc;
+	const char *shown = bifang_keys_describe(rri, to, key, slot);
+
+	/* As with a B-tree, a transaction that saw the key free gets a serialization failure. */
+	bifang_conflicts_write_table(key->table_id);
+	ereport(ERROR, (errcode(ERRCODE_UNIQUE_VIOLATION),
+					errmsg("duplicate key value violates the primary key of \"%s\"",
+						   RelationGetRelationName(rel)),
+					shown != NULL ? errdetail("Key %s already exists.", shown) : 0, errtable(rel)));
 }
 
 void

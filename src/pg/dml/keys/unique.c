@@ -391,11 +391,17 @@ snapshot_lacks_entry(const Guard *u, const BifangKeyPlace *p)
 		   (p->entry->cmin == InvalidCommandId || was_there_before(u, p, u->index->snap));
 }
 
+bool
+bifang_guard_has_written(const Guard *u, const List *rows)
+{
+	return rows != NIL && is_of_statement(u, linitial(rows));
+}
+
 /* A transaction with one snapshot must not act on a row that it cannot see. */
 void
 bifang_guard_check_found(Guard *u, const List *rows)
 {
-	if (u->do_update != NULL && rows != NIL && is_of_statement(u, linitial(rows)))
+	if (u->do_update != NULL && bifang_guard_has_written(u, rows))
 		ereport(ERROR, (errcode(ERRCODE_CARDINALITY_VIOLATION),
 						errmsg("ON CONFLICT DO UPDATE command cannot affect row a second time"),
 						errhint("Propose each key once, for example with DISTINCT ON.")));
@@ -478,9 +484,9 @@ take_row(Guard *u, const BifangKeyPlace *p, int64 ordinal, TransactionId *runnin
 }
 
 /* Deletes the rows that have the key, and returns whether there was any; the key is latched then.
- * Only another engine can have left several. The first gets the successor. */
+ * Only another engine can have left several. The first gets the successor, if there is one. */
 static bool
-take_rows(Guard *u, const BfPkKey *key, bool replace)
+take_rows(Guard *u, const BfPkKey *key, const TupleTableSlot *successor)
 {
 	bool any = false;
 
@@ -491,10 +497,13 @@ take_rows(Guard *u, const BfPkKey *key, bool replace)
 		bool all = true;
 
 		bifang_guard_check_found(u, rows);
+		if (successor != NULL && u->repeat.is_wanted && bifang_guard_has_written(u, rows))
+			bifang_keys_note_repeat(u, successor);
 		bifang_foreach (const BifangKeyPlace, p, rows)
 		{
-			bool taken = take_row(u, p, replace && !any ? u->deleter.n_written + u->buffered.n : -1,
-								  &running);
+			bool taken = take_row(
+				u, p, successor != NULL && !any ? u->deleter.n_written + u->buffered.n : -1,
+				&running);
 
 			any |= taken;
 			all &= taken;
@@ -627,7 +636,7 @@ admit(BifangKeyGuard *guard, TupleTableSlot *slot)
 	if (u->action != BF_CONFLICT_UPDATE)
 		rows = latch_and_search(u, &key);
 	else if (u->do_update == NULL)
-		replaces = take_rows(u, &key, true);
+		replaces = take_rows(u, &key, slot);
 	else if ((replaces = update_row(u, &key, &slot)) && slot != NULL)
 	{
 		key = needed_key(u, slot);
@@ -656,7 +665,7 @@ bifang_keys_delete(BifangKeyGuard *guard, TupleTableSlot *slot)
 
 	if (bifang_guard_key(u, slot, &key) == InvalidAttrNumber)
 	{
-		found = take_rows(u, &key, false);
+		found = take_rows(u, &key, NULL);
 		bifang_keys_unlatch(u->index, &key, InvalidTransactionId);
 	}
 	MemoryContextSwitchTo(caller);
@@ -668,6 +677,7 @@ end_statement(BifangKeyGuard *guard)
 {
 	Guard *u = (Guard *) guard;
 
+	bifang_keys_warn_of_repeat(u);
 	if (u->index == NULL)
 		return;
 	Assert(u->buffered.n == 0);
