@@ -7,7 +7,9 @@
 #include "access/xact.h"
 #include "datatype/timestamp.h"
 #include "nodes/nodeFuncs.h"
+#include "optimizer/optimizer.h"
 #include "utils/fmgrprotos.h"
+#include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
@@ -162,20 +164,64 @@ tests_null(Node *node, void *arg)
 							: expression_tree_walker(node, tests_null, arg);
 }
 
+static bool
+is_not_strict(Oid function, void *arg)
+{
+	return !func_strict(function);
+}
+
+/* Can a NULL in a column turn a condition from true to false, or from false to true? */
+static bool
+reacts_to_null(Node *node, void *arg)
+{
+	if (node == NULL)
+		return false;
+	switch (nodeTag(node))
+	{
+		case T_Query: return query_tree_walker((Query *) node, reacts_to_null, arg, 0);
+		case T_NullTest:
+		case T_BooleanTest:
+		case T_DistinctExpr:
+		case T_NullIfExpr:
+		case T_CoalesceExpr:
+		case T_MinMaxExpr:
+		case T_CaseExpr:
+		case T_RowExpr: return true;
+		case T_ArrayExpr: return contain_var_clause(node);
+		case T_Aggref:
+		case T_WindowFunc: return expression_tree_walker(node, reacts_to_null, arg);
+		default:
+			return check_functions_in_node(node, is_not_strict, NULL) ||
+				   expression_tree_walker(node, reacts_to_null, arg);
+	}
+}
+
+/* Could the query ask for a row that breaks a constraint only because a value was read as NULL? */
+static bool
+nulls_may_break(const TupleConstr *c, List *query)
+{
+	if (c->has_not_null && (query == NIL || tests_null((Node *) query, NULL)))
+		return true;
+	for (int i = 0; i < c->num_check; i++)
+		if (reacts_to_null(stringToNode(c->check[i].ccbin), NULL))
+			return query == NIL || reacts_to_null((Node *) query, NULL);
+	return false;
+}
+
 bool
 bifang_may_break_constraints(Oid relid, List *query)
 {
 	Relation rel = relation_open(relid, NoLock);
-	const TupleConstr c = rel->rd_att->constr != NULL ? *rel->rd_att->constr : (TupleConstr){0};
+	const TupleConstr *c = CreateTupleDescCopyConstr(RelationGetDescr(rel))->constr;
 	BifangOptions o;
 
 	relation_close(rel, NoLock);
-	if (!c.has_not_null && c.num_check == 0)
+	if (c == NULL || (!c->has_not_null && c->num_check == 0))
 		return false;
 	bifang_options_get(relid, &o);
 	return ((o.bad_records == BF_BAD_NULL || o.out_of_range == BF_RANGE_NULL ||
 			 o.invalid_text == BF_INVALID_TEXT_NULL) &&
-			c.has_not_null && (query == NIL || tests_null((Node *) query, NULL))) ||
+			nulls_may_break(c, query)) ||
 		   (o.format->lake && (bifang_point_wanted(&o).kind != BF_ICE_AT_CURRENT ||
 							   o.changes_since != NULL || bifang_changes_since[0] != '\0'));
 }
