@@ -197,6 +197,31 @@ add_key(AlterTableStmt *alter, Oid relid)
 	return true;
 }
 
+/* ---- row-level security ---- */
+
+static const BifangHint policy_hint = {
+	ERRCODE_WRONG_OBJECT_TYPE,
+	"Row-level security works through a parent. Attach the table to a partitioned table as its "
+	"DEFAULT partition, create the policies on that parent, and grant only the parent."};
+
+static bool
+enables_policies(const AlterTableStmt *alter)
+{
+	bifang_foreach (const AlterTableCmd, cmd, alter->cmds)
+		if (cmd->subtype == AT_EnableRowSecurity || cmd->subtype == AT_ForceRowSecurity)
+			return true;
+	return false;
+}
+
+bool
+bifang_utility_policy(const BifangUtility *u, Node *stmt)
+{
+	if (!OidIsValid(bifang_utility_table(((CreatePolicyStmt *) stmt)->table)))
+		return false;
+	bifang_utility_pass_hinted(u, stmt, policy_hint);
+	return true;
+}
+
 /* ---- the statement ---- */
 
 void
@@ -213,7 +238,7 @@ bifang_utility_alter_lake(const BifangUtility *u, AlterTableStmt *alter, Oid rel
 			as_options(alter, cmd, relid);
 		else if (cmd->subtype == AT_AddConstraint || cmd->subtype == AT_AddColumn)
 			added = lappend(added, cmd->def);
-	how.hint = bifang_utility_constraints_hint(added);
+	how.hint = enables_policies(alter) ? policy_hint : bifang_utility_constraints_hint(added);
 	if (adds_key || how.finish != NULL)
 		bifang_utility_pass_with_steps(u, alter, how);
 	else

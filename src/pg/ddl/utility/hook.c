@@ -20,6 +20,7 @@ static const struct
 					{T_LockStmt, bifang_utility_lock},
 					{T_CommentStmt, bifang_utility_comment},
 					{T_AlterTableStmt, bifang_utility_alter},
+					{T_CreatePolicyStmt, bifang_utility_policy},
 					{T_IndexStmt, bifang_utility_index},
 					{T_RenameStmt, bifang_utility_rename_index},
 					{T_ReindexStmt, bifang_utility_ignore_index},

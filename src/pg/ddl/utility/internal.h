@@ -163,6 +163,7 @@ extern bool bifang_utility_drop_indexes(const BifangUtility *u, DropStmt *drop);
 /* ALTER TABLE. See alter.c. */
 
 extern bool bifang_utility_alter(const BifangUtility *u, Node *stmt);
+extern bool bifang_utility_policy(const BifangUtility *u, Node *stmt);
 extern void bifang_utility_alter_lake(const BifangUtility *u, AlterTableStmt *alter, Oid relid,
 									  BifangDdlSteps how);
 
