@@ -131,6 +131,7 @@ on_rel_paths(PlannerInfo *root, RelOptInfo *rel, Index rti, RangeTblEntry *rte)
 {
 	if (next_rel_paths != NULL)
 		next_rel_paths(root, rel, rti, rte);
+	bifang_prune_behind_barrier(root, rel, rte);
 	bifang_add_sorted_path(root, rel, rte);
 	bifang_prefer_threads(root, rel, rte);
 }

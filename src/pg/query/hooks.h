@@ -49,6 +49,9 @@ extern bool bifang_relation_stats(PlannerInfo *root, RangeTblEntry *rte, AttrNum
  * if it is unknown.
  */
 extern int32 bifang_average_width(Oid relid, AttrNumber attnum);
+/* Lets the scans inside a security_barrier view prune by the clauses that stay above the view. */
+extern void
+bifang_prune_behind_barrier(PlannerInfo *root, RelOptInfo *rel, const RangeTblEntry *rte);
 /* Adds a path that needs no sort if the table's rows are stored in the query's order. */
 extern void bifang_add_sorted_path(PlannerInfo *root, RelOptInfo *rel, const RangeTblEntry *rte);
 /* Removes the parallel paths of a scan that threads will read. */

@@ -16,7 +16,6 @@
 #include "nodes/nodeFuncs.h"
 #include "optimizer/clauses.h"
 #include "optimizer/optimizer.h"
-#include "optimizer/restrictinfo.h"
 #include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
 #include "utils/typcache.h"
@@ -509,7 +508,7 @@ is_pushed(RelOptInfo *rel, RestrictInfo *rinfo, bool lists, bool members)
 {
 	BifangPushParse p = {.varno = rel->relid};
 
-	if (rinfo->pseudoconstant || !restriction_is_securely_promotable(rinfo, rel))
+	if (rinfo->pseudoconstant)
 		return false;
 	return bifang_push_is_useful(bifang_push_parse(&p, (Node *) rinfo->clause, false), lists,
 								 members);

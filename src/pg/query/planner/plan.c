@@ -28,6 +28,8 @@
 #include "pg/catalog/option/options.h"
 #include "pg/expr/push/pushdown.h"
 #include "pg/query/fdw.h"
+#include "pg/query/hooks.h"
+#include "pg/query/planner/barriers.h"
 #include "pg/query/planner/cost.h"
 #include "pg/query/planner/ctid_use.h"
 #include "pg/query/planner/members.h"
@@ -63,6 +65,7 @@ typedef struct RelInfo
 	double part;  /* of the table's rows that are in what planning leaves */
 	int64 pieces; /* that processes could share */
 	List *pushed; /* RestrictInfo * of baserestrictinfo that the scan can use */
+	List *above;  /* clauses that the scan can use, and that are tested above a view's barrier */
 } RelInfo;
 
 static bool
@@ -70,7 +73,25 @@ is_pushed(RelOptInfo *rel, RestrictInfo *rinfo)
 {
 	const RelInfo *info = rel->fdw_private;
 
-	return bifang_push_clause(rel, rinfo, bifang_kind_of(&info->options)->searches_lists);
+	return bifang_may_prune_early(rel, rinfo) &&
+		   bifang_push_clause(rel, rinfo, bifang_kind_of(&info->options)->searches_lists);
+}
+
+/* A table that the planner has excluded has no RelInfo. */
+static void
+add_clause_above(RelOptInfo *rel, Expr *clause)
+{
+	RelInfo *info = bifang_plan_is_ours(rel) ? rel->fdw_private : NULL;
+
+	if (info != NULL && bifang_push_clause(rel, &(RestrictInfo){.clause = clause}, false))
+		info->above = list_append_unique(info->above, clause);
+}
+
+void
+bifang_prune_behind_barrier(PlannerInfo *root, RelOptInfo *rel, const RangeTblEntry *rte)
+{
+	if (rte->rtekind == RTE_SUBQUERY && rte->security_barrier)
+		bifang_visit_barrier_clauses(root, rel, add_clause_above);
 }
 
 /* ---- size ---- */
@@ -212,8 +233,11 @@ bifangGetForeignRelSize(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid)
 		info->options.userid = bifang_rel_user(root, rel);
 	rel->fdw_private = info;
 	bifang_foreach (RestrictInfo, rinfo, rel->baserestrictinfo)
+	{
+		bifang_compare_names_as_texts(rinfo);
 		if (is_pushed(rel, rinfo))
 			info->pushed = lappend(info->pushed, rinfo);
+	}
 	plan_size(root, rel, info, foreigntableid);
 	if (!analyzed && bms_membership(root->all_baserels) == BMS_MULTIPLE)
 		doubt_patterns(root, rel);
@@ -463,9 +487,11 @@ bifangGetForeignPlan(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid, For
 
 	bifang_check_ctid_use(root, rel, &((RelInfo *) rel->fdw_private)->options, clauses);
 	bifang_foreach_node (RestrictInfo, rinfo, scan_clauses)
-		if (is_pushed(rel, rinfo) || (list_member_ptr(rel->baserestrictinfo, rinfo) &&
-									  bifang_push_member_clause(rel, rinfo)))
+		if (is_pushed(rel, rinfo) ||
+			(list_member_ptr(rel->baserestrictinfo, rinfo) && bifang_may_prune_early(rel, rinfo) &&
+			 bifang_push_member_clause(rel, rinfo)))
 			pushed = lappend(pushed, copyObject(rinfo->clause));
+	pushed = list_concat(pushed, copyObjectImpl(((RelInfo *) rel->fdw_private)->above));
 	/* What the relation's parents want, and what its own clauses test. */
 	attrs =
 		bifang_attrs_of((Node *) list_make2(rel->reltarget->exprs, clauses), rel, foreigntableid);
