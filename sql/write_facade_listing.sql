@@ -47,6 +47,12 @@ SELECT count(*) FROM pg_class WHERE relnamespace = 'listing'::regnamespace AND E
 SELECT count(*) FILTER (WHERE EXISTS (SELECT FROM names WHERE tablename = relname)) FROM pg_class WHERE relnamespace = 'listing'::regnamespace;
 SELECT count(tablename) FROM pg_class LEFT JOIN names ON tablename = relname WHERE relnamespace = 'listing'::regnamespace;
 SELECT min(tablename) FROM names;
+BEGIN;
+SET LOCAL parallel_setup_cost = 0;
+SET LOCAL parallel_tuple_cost = 0;
+SET LOCAL min_parallel_table_scan_size = 0;
+SELECT count(*) FROM names WHERE (SELECT sum(attlen) FROM pg_attribute) > 0;
+ROLLBACK;
 -- A query's own test of pg_class stays as it is.
 SELECT relname FROM pg_class c JOIN names ON tablename = relname WHERE relkind IN ('r', 'p') AND relnamespace = 'listing'::regnamespace;
 

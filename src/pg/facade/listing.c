@@ -58,8 +58,10 @@ own_options(Oid relid)
 static bool
 is_staging_table(Oid relid)
 {
-	return bifang_fields_read(&(BifangFields){"mirror_copy"}, "mirror_copy_pkey", 1, relid, NULL) !=
-		   NIL;
+	return bifang_fields_find(
+		&(BifangFields){"mirror_copy"},
+		&(BifangLookup){"mirror_copy_pkey", {BIFANG_IS_OID(relid)}, .sees = BIFANG_SEES_CATALOG},
+		NULL);
 }
 
 /* The setting is read here, so that cached plans follow it. */

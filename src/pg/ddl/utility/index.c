@@ -345,12 +345,28 @@ index_of(const Node *stmt)
 	return cmd->subtype == AT_AttachPartition ? ((PartitionCmd *) cmd->def)->name : alter->relation;
 }
 
+/* Scripts send REINDEX TABLE to every table of pg_tables. */
+static bool
+ignore_reindex_table(const RangeVar *name)
+{
+	const Oid relid = bifang_utility_table(name);
+
+	if (!OidIsValid(relid))
+		return false;
+	ereport(NOTICE,
+			(errmsg("REINDEX has no effect on foreign table \"%s\"", name->relname),
+			 errhint("bifang.reindex() rebuilds the index of a lake table's primary key.")));
+	return true;
+}
+
 bool
 bifang_utility_ignore_index(const BifangUtility *u, Node *stmt)
 {
 	const RangeVar *name = index_of(stmt);
 	const Oid relid = name != NULL ? table_of(name) : InvalidOid;
 
+	if (IsA(stmt, ReindexStmt) && ((ReindexStmt *) stmt)->kind == REINDEX_OBJECT_TABLE)
+		return ignore_reindex_table(((ReindexStmt *) stmt)->relation);
 	if (!OidIsValid(relid))
 		return false;
 	bifang_utility_pass_with_steps(u, begin_change(relid, ShareUpdateExclusiveLock),
