@@ -877,6 +877,25 @@ CREATE FUNCTION bifang.is_listed("table" oid) RETURNS boolean
 COMMENT ON FUNCTION bifang.is_listed(oid) IS 'The filter in query plans that adds managed lake tables to pg_tables.';
 GRANT EXECUTE ON FUNCTION bifang.is_listed(oid) TO PUBLIC;
 
+CREATE FUNCTION bifang.is_sampled(VARIADIC "any") RETURNS boolean
+	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_is_sampled';
+COMMENT ON FUNCTION bifang.is_sampled("any") IS 'The filter in query plans that stands for TABLESAMPLE. It cannot be called directly.';
+GRANT EXECUTE ON FUNCTION bifang.is_sampled("any") TO PUBLIC;
+
+CREATE FUNCTION bifang.relation_size(original regprocedure, relation regclass, fork text) RETURNS bigint
+	LANGUAGE C VOLATILE STRICT PARALLEL SAFE AS 'MODULE_PATHNAME', 'bifang_relation_size';
+COMMENT ON FUNCTION bifang.relation_size(regprocedure, regclass, text) IS 'Stands for pg_relation_size, pg_table_size and pg_total_relation_size in query plans.';
+GRANT EXECUTE ON FUNCTION bifang.relation_size(regprocedure, regclass, text) TO PUBLIC;
+
+CREATE TABLE bifang.recorded_size (
+	table_id bigint PRIMARY KEY,
+	bytes bigint NOT NULL,
+	data_files bigint NOT NULL,
+	coverage text NOT NULL
+) USING heap;
+COMMENT ON TABLE bifang.recorded_size IS 'The size of each table''s Iceberg files at its last commit, and the ledger entries that they contain.';
+REVOKE ALL ON bifang.recorded_size FROM PUBLIC;
+
 -- Views -------------------------------------------------------------------------------------------
 -- A role sees the tables that it could read: those with a foreign table that it may SELECT from, and
 -- all tables of a catalog whose server it has USAGE on. Jobs and ledgers of dropped tables go with

@@ -113,6 +113,8 @@ INSERT INTO calls VALUES
 	('fdw_validator(text[],oid)', $$'{location=/etc/passwd}', 'pg_foreign_table'::regclass$$, '42501'),
 	('is_current("any")', $$'rights.t'::regclass, 0::oid$$, '0A000'),
 	('is_listed(oid)', '0', 'no error'),
+	('is_sampled("any")', '1', '0A000'),
+	('relation_size(regprocedure,regclass,text)', $$'now()', 'rights.t', 'main'$$, '0A000'),
 	('on_alter_columns()', '', '39P01'),
 	('on_mirror_command()', '', '39P01'),
 	('on_alter_foreign_table()', '', '39P01'),

@@ -9,6 +9,7 @@
 #include "pg/dml/hooks.h"
 #include "pg/entry/internal.h"
 #include "pg/facade/ctid_ranges.h"
+#include "pg/facade/sample.h"
 #include "pg/query/fdw.h"
 #include "pg/scan/read/kind.h"
 #include "pg/table/write/modify.h"
@@ -19,6 +20,7 @@ static void
 size_scan(PlannerInfo *root, RelOptInfo *rel, Oid relid)
 {
 	bifang_resolve_ctid_ranges(root, rel);
+	bifang_sample_plan(root, rel);
 	bifang_overlay_rel_size(root, rel, relid);
 }
 

@@ -23,6 +23,8 @@
 #include "pg/ddl/utility/utility.h"
 #include "pg/dml/hooks.h"
 #include "pg/facade/listing.h"
+#include "pg/facade/sample.h"
+#include "pg/facade/size_calls.h"
 #include "pg/ingest/hooks.h"
 #include "pg/query/hooks.h"
 #include "pg/server/dump_script.h"
@@ -79,6 +81,7 @@ on_plan(Query *query, BIFANG_PLAN_PARAMETERS)
 	bifang_utility_translate_conflict(query, &partitions);
 	stmt = bifang_plan_subqueries(query, &planner, bifang_vectors_leave_candidates);
 	stmt->relationOids = list_concat(stmt->relationOids, partitions);
+	bifang_replace_size_calls(stmt);
 	AtEOXact_GUC(true, level);
 	return stmt;
 }
@@ -230,6 +233,8 @@ on_utility(PlannedStmt *planned, const char *text, bool is_read_only, ProcessUti
 	BifangTranslation translate = bifang_utility_translation(planned->utilityStmt);
 
 	bifang_dump_follow(planned);
+	if (IsA(planned->utilityStmt, CallStmt))
+		planned = bifang_replace_size_arguments(planned);
 	if (IsA(planned->utilityStmt, VacuumStmt))
 		translate = bifang_vacuum;
 	if (translate == NULL || IsBinaryUpgrade ||
@@ -257,6 +262,7 @@ static void
 on_log(ErrorData *e)
 {
 	bifang_utility_hint_at_merge(e);
+	bifang_sample_hint(e);
 	bifang_decoder_quieten(e);
 	if (bifang_warnings_note(e) && next_log != NULL)
 		next_log(e);

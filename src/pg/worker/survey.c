@@ -15,7 +15,10 @@
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
+#include "pg/catalog/cache.h"
 #include "pg/catalog/catalog.h"
+#include "pg/catalog/store/access.h"
+#include "pg/catalog/tables/sizes.h"
 #include "pg/catalog/work/intents.h"
 #include "pg/maintain/lag.h"
 #include "pg/server/roles.h"
@@ -112,6 +115,19 @@ add_sources(const BifangOptions *o, const BifangLakeTable *row, BfSurvey *seen)
 		seen->limits.ingest_age = Min(seen->limits.ingest_age, seen->limits.pause);
 }
 
+/* A transaction that has the lock is about to commit to the table, and so to record its size. */
+static void
+record_missing_size(const BifangLakeTable *row)
+{
+	const BfIceTable *t;
+
+	if (!bifang_size_is_missing(row->id))
+		return;
+	t = bifang_lake_table(CurrentMemoryContext, bifang_store_of_row(row), row->metadata_location);
+	if (bifang_try_lock_table(row->id, BIFANG_TABLE_MAINTAIN) && bifang_catalog_lock_pointer(row))
+		bifang_size_record(row->id, t);
+}
+
 static void
 look_at_all(const BifangOptions *o, const BifangLakeTable *row, BfSurvey *seen, int64 now)
 {
@@ -119,6 +135,7 @@ look_at_all(const BifangOptions *o, const BifangLakeTable *row, BfSurvey *seen, 
 	bifang_backlog_digest(row, GetActiveSnapshot(), &seen->backlog, &seen->digest);
 	bifang_backlog_add_upkeep(o, row, &seen->backlog);
 	add_sources(o, row, seen);
+	record_missing_size(row);
 	seen->whole_at = Min(seen->backlog.look_at, now + WHOLE_LOOK_US);
 }
 

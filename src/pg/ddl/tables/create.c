@@ -28,6 +28,7 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/rows/release.h"
 #include "pg/catalog/store/access.h"
+#include "pg/catalog/tables/sizes.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/convert/declared.h"
 #include "pg/convert/typemap.h"
@@ -410,6 +411,8 @@ bifang_enter_table(const BifangOptions *o, BifangLakeTable *row, const char *met
 	row->metadata_location = metadata_path;
 	row->uuid = t->metadata->uuid;
 	bifang_add_to_catalog(row);
+	bifang_size_record(row->id, t);
+	CommandCounterIncrement();
 	bifang_warn_of_embedded(t->location.found);
 	if (!marks)
 		return;

@@ -19,6 +19,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/catalog/key/key.h"
+#include "pg/catalog/tables/sizes.h"
 #include "pg/catalog/work/bad_records.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/changes/deleted.h"
@@ -158,6 +159,7 @@ void
 bifang_forget_table(int64 table_id)
 {
 	bifang_key_forget(table_id);
+	bifang_size_forget(table_id);
 	(void) bifang_bad_records_delete(
 		&(BifangBadRecords){.table_id = table_id, .before = PG_INT64_MAX});
 	(void) bifang_warnings_delete(table_id, DT_NOEND);

@@ -22,6 +22,7 @@
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/last_file.h"
+#include "pg/catalog/tables/sizes.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/ddl/tables/create.h"
 #include "pg/ddl/tables/lifecycle.h"
@@ -316,6 +317,8 @@ bifang_register_table(PG_FUNCTION_ARGS)
 	bifang_catalog_check_names(&row);
 	forget_dropped(uuid);
 	bifang_add_to_catalog(&row);
+	bifang_size_record(row.id, lake->table);
+	CommandCounterIncrement();
 	bifang_witness(uuid, metadata_path);
 	bind_foreign_tables(&o, &row);
 	return CStringGetTextDatum(uuid);

@@ -30,6 +30,7 @@
 #include "pg/catalog/key/key.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/store/access.h"
+#include "pg/catalog/tables/sizes.h"
 #include "pg/catalog/tables/tables.h"
 #include "pg/dml/change/displaced_rows.h"
 #include "pg/dml/change/rollback.h"
@@ -246,6 +247,10 @@ check_successor(const BifangLakeTable *row, const char *new_path)
 					 : "Snapshots can expire after the next bifang.commit() that has rows, or by "
 					   "bifang.expire(). Only PostgreSQL may change the branch \"bifang\" and "
 					   "the properties \"bifang.*\".")));
+	if (status == BF_OK)
+		bifang_size_record(row->id, next);
+	else
+		bifang_size_forget(row->id);
 	if (is_copy)
 		BIFANG_CALL(bf_copy_marker_write, arena, store, old->location.found, new_path);
 	bifang_arena_free(arena);
@@ -263,6 +268,7 @@ check_drop(const BifangLakeTable *row)
 						errhint("Call bifang.commit() first, or use bifang.drop_table().")));
 	bifang_deleted_drop(row->id);
 	bifang_key_forget(row->id);
+	bifang_size_forget(row->id);
 	if (row->metadata_location != NULL)
 		bifang_witness_drop(row, false);
 }
@@ -291,6 +297,8 @@ bifang_guard_log(PG_FUNCTION_ARGS)
 	if (row.metadata_location != NULL && new_path != NULL && previous != NULL &&
 		strcmp(previous, column_of(data, data->tg_trigtuple, "metadata_location")) == 0)
 		check_successor(&row, new_path);
+	else
+		bifang_size_forget(row.id);
 	if (new_path != NULL)
 		bifang_witness(row.uuid, new_path);
 	return PointerGetDatum(NULL);

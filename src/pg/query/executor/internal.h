@@ -9,6 +9,7 @@
 #include "nodes/execnodes.h"
 #include "storage/dsm.h"
 
+#include "pg/facade/sample.h"
 #include "pg/query/executor/node.h"
 #include "pg/scan/read/scan.h"
 
@@ -42,7 +43,8 @@ typedef struct BifangScanNode
 	BifangShared *shared;	  /* parallel: what all processes have; else NULL */
 	dsm_segment *shared_plan; /* parallel: the leader's plan; NULL = none */
 	BifangSieve *sieve;
-	const Datum *far[4]; /* columns of the slice that are hardly in the CPU's cache */
+	BifangSampler *sampler; /* NULL: the query has no TABLESAMPLE */
+	const Datum *far[4];	/* columns of the slice that are hardly in the CPU's cache */
 	uint32 n_far;
 	BifangMove *moves; /* by column; those that have NULLs in the slice come first */
 	uint32 n_moves;

@@ -80,6 +80,7 @@ bifang_node_begin(ForeignScanState *node, int eflags, bool locks_rows)
 
 	n->scan = new_scan(node, eflags);
 	n->slice = bifang_scan_slice(n->scan);
+	n->sampler = bifang_sampler_new(node, n->scan);
 	if (locks_rows || (((ForeignScan *) node->ss.ps.plan)->fsSystemCol && changes))
 		bifang_scan_want_ctids(n->scan, changes);
 	bifang_pins_begin(estate->es_snapshot, estate->es_query_cxt);
@@ -138,6 +139,8 @@ read_batch(ForeignScanState *node)
 	{
 		/* The first row, or the first after a rescan: parameters have their values now. */
 		bifang_scan_restart(n->scan);
+		if (n->sampler != NULL)
+			bifang_sampler_restart(n->sampler);
 		n->started = true;
 		if (n->before_reading != NULL)
 			n->before_reading(n->before_reading_arg, n->scan);
@@ -156,6 +159,8 @@ bifang_node_fill(ForeignScanState *node)
 		if (!read_batch(node))
 			return false;
 		bifang_sieve_batch(n->sieve);
+		if (n->sampler != NULL)
+			bifang_sampler_narrow(n->sampler);
 	}
 	return true;
 }

@@ -9,6 +9,7 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/remote/remote.h"
 #include "pg/catalog/store/access.h"
+#include "pg/catalog/tables/sizes.h"
 #include "pg/catalog/work/intents.h"
 #include "pg/table/owner/witness.h"
 
@@ -48,6 +49,8 @@ commit_local(const BifangUpdate *update)
 		return (BfCatalogAnswer){.outcome = BF_CATALOG_CONFLICT};
 	if (update->needs_delivery)
 		note_for_delivery(update);
+	bifang_size_record(update->base.id, bifang_lake_table(CurrentMemoryContext, update->store,
+														  update->metadata_path));
 	return (BfCatalogAnswer){.outcome = BF_CATALOG_COMMITTED};
 }
 
