@@ -7,8 +7,10 @@
  */
 #include "postgres.h"
 
+#include "catalog/pg_foreign_data_wrapper.h"
 #include "fmgr.h"
 #include "utils/builtins.h"
+#include "utils/inval.h"
 #include "utils/snapmgr.h"
 
 #include "base/version.h"
@@ -93,5 +95,7 @@ bifang_end_update(PG_FUNCTION_ARGS)
 		bifang_mirrors_update(is_before_0_4);
 	bifang_dumpers_extend(true);
 	end_pauses();
+	/* This resets the cached plans of all sessions, which lack the new version's functions. */
+	CacheInvalidateCatalog(ForeignDataWrapperRelationId);
 	PG_RETURN_VOID();
 }
