@@ -136,6 +136,7 @@ on_rel_paths(PlannerInfo *root, RelOptInfo *rel, Index rti, RangeTblEntry *rte)
 		next_rel_paths(root, rel, rti, rte);
 	bifang_prune_behind_barrier(root, rel, rte);
 	bifang_add_sorted_path(root, rel, rte);
+	bifang_keep_order(root, rel);
 	bifang_prefer_threads(root, rel, rte);
 }
 
@@ -151,14 +152,18 @@ on_join_paths(PlannerInfo *root, RelOptInfo *join, RelOptInfo *outer, RelOptInfo
 static RelOptInfo *
 on_join_search(PlannerInfo *root, int n_levels, List *rels)
 {
-	RelOptInfo *join = bifang_search_joins(root, rels);
+	RelOptInfo *join;
 
-	if (join != NULL)
-		return join;
-	if (next_join_search != NULL)
-		return next_join_search(root, n_levels, rels);
-	return enable_geqo && n_levels >= geqo_threshold ? geqo(root, n_levels, rels)
-													 : standard_join_search(root, n_levels, rels);
+	bifang_prepare_order(root);
+	join = bifang_search_joins(root, rels);
+	if (join == NULL && next_join_search != NULL)
+		join = next_join_search(root, n_levels, rels);
+	else if (join == NULL)
+		join = enable_geqo && n_levels >= geqo_threshold
+				   ? geqo(root, n_levels, rels)
+				   : standard_join_search(root, n_levels, rels);
+	bifang_keep_order(root, join);
+	return join;
 }
 
 /* ---- execution ---- */

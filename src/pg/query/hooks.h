@@ -66,6 +66,12 @@ extern void bifang_add_join_paths(PlannerInfo *root, RelOptInfo *join, RelOptInf
  * Chooses the join order for vectorized execution. Returns NULL to leave the search to the server.
  */
 extern RelOptInfo *bifang_search_joins(PlannerInfo *root, List *rels);
+/*
+ * Keep the order of a sorted view, CTE or function in FROM. The first runs before the search for
+ * joins. The second changes the paths of `rel`, if that is the whole of FROM.
+ */
+extern void bifang_prepare_order(PlannerInfo *root);
+extern void bifang_keep_order(PlannerInfo *root, RelOptInfo *rel);
 
 /* True if a part of the plan might run vectorized. Called for every statement of the session. */
 extern bool bifang_vectors_may_gain(const PlannedStmt *stmt);

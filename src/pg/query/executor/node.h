@@ -15,5 +15,7 @@ extern BifangScan *bifang_scan_of(PlanState *ps);
 /* Has `call` made once, when the scan's parameters have their values and nothing is read yet. */
 extern void bifang_node_before_reading(ForeignScanState *node,
 									   void (*call)(void *arg, BifangScan *scan), void *arg);
+/* True for the node that spares a sort of rows which are stored in order. See sorted.c. */
+extern bool bifang_plan_is_stored_order(const Plan *plan);
 
 #endif

@@ -102,6 +102,12 @@ create(CustomScan *plan)
 
 static const CustomScanMethods node_methods = {NODE_NAME, create};
 
+bool
+bifang_plan_is_stored_order(const Plan *plan)
+{
+	return IsA(plan, CustomScan) && ((const CustomScan *) plan)->methods == &node_methods;
+}
+
 /* ---- planning ---- */
 
 static Plan *

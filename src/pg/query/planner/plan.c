@@ -37,8 +37,8 @@
 #include "pg/scan/read/scan.h"
 #include "pg/query/planner/statistics.h"
 #include "pg/query/planner/top.h"
+#include "pg/query/planner/written_order.h"
 #include "pg/scan/read/worklist.h"
-#include "pg/server/built_in.h"
 #include "pg/server/lists.h"
 #include "pg/server/pins.h"
 #include "pg/server/settings.h"
@@ -454,25 +454,10 @@ bifang_plan_scan(PlannerInfo *root, RelOptInfo *rel)
 
 /* ---- plan ---- */
 
-/* People expect the order of a view, a CTE or a function to last. A finished plan does not tell an
- * ORDER BY from the sort of a window. */
-static bool
-asks_for_order(const Query *q)
+static const PlannerInfo *
+outermost(const PlannerInfo *root)
 {
-	bool asks = q->sortClause != NIL;
-
-	bifang_foreach_node (CommonTableExpr, cte, q->cteList)
-		asks = asks || asks_for_order((const Query *) cte->ctequery);
-	bifang_foreach (const RangeTblEntry, rte, q->rtable)
-		asks = asks || (rte->subquery != NULL && asks_for_order(rte->subquery)) ||
-			   (rte->functions != NIL && !bifang_is_built_in((const Node *) rte->functions));
-	return asks;
-}
-
-static const Query *
-statement_of(const PlannerInfo *root)
-{
-	return root->parent_root == NULL ? root->parse : statement_of(root->parent_root);
+	return root->parent_root == NULL ? root : outermost(root->parent_root);
 }
 
 ForeignScan *
@@ -500,6 +485,6 @@ bifangGetForeignPlan(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid, For
 		list_concat(list_make5(attrs, bifang_top_plan(root, rel), NIL,
 							   bifang_members_plan(root, rel, attrs, clauses), makeInteger(pruned)),
 					list_make2(makeBoolean(threads_search(root, rel)),
-							   makeBoolean(asks_for_order(statement_of(root))))),
+							   makeBoolean(bifang_has_written_order(outermost(root), NULL)))),
 		NIL, NIL, outer_plan);
 }

@@ -19,7 +19,7 @@ typedef enum BifangPlanPrivate
 	BIFANG_PLAN_PRUNED,	 /* Integer: thousandths of the rows of files that are likely not to be read
 						  */
 	BIFANG_PLAN_SPARSE,	 /* Boolean: threads search the whole table for few rows */
-	BIFANG_PLAN_ORDER_BY, /* Boolean: the statement may ask for an order of its rows */
+	BIFANG_PLAN_ORDER_BY, /* Boolean: the statement's result has a written order */
 	BIFANG_PLAN_MEMBERS
 } BifangPlanPrivate;
 

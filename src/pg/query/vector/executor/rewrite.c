@@ -15,6 +15,7 @@
 #include "jit/jit.h"
 #include "miscadmin.h"
 
+#include "pg/query/executor/node.h"
 #include "pg/query/planner/plan.h"
 #include "pg/query/subquery/subquery.h"
 #include "pg/server/custom.h"
@@ -270,6 +271,12 @@ rewrite_written(ModifyTable *modify, BifangNodeDemands place)
 	return true;
 }
 
+static bool
+only_sorts(const Plan *plan)
+{
+	return IsA(plan, Sort) || IsA(plan, IncrementalSort) || bifang_plan_is_stored_order(plan);
+}
+
 static Plan *
 rewrite(Plan *plan, BifangNodeDemands place)
 {
@@ -277,8 +284,7 @@ rewrite(Plan *plan, BifangNodeDemands place)
 
 	check_stack_depth();
 	CHECK_FOR_INTERRUPTS();
-	while ((IsA(plan, Sort) || IsA(plan, IncrementalSort)) && place.on_vectors && !place.ordered &&
-		   plan->initPlan == NIL)
+	while (only_sorts(plan) && place.on_vectors && !place.ordered && plan->initPlan == NIL)
 		plan = plan->lefttree;
 	complete_params(plan, place.statement);
 	place.repeats |= bifang_plan_has_parameters(place.statement, plan);
@@ -301,7 +307,7 @@ rewrite_statement(PlannedStmt *stmt, int eflags)
 	stmt->planTree = rewrite(
 		stmt->planTree,
 		(BifangNodeDemands){s, .ordered = true, .scrolls = (eflags & EXEC_FLAG_BACKWARD) != 0,
-							.spares_sorts = bifang_stored_order && !s->asks_for_order});
+							.spares_sorts = bifang_stored_order && !s->has_written_order});
 	for (int id = list_length(stmt->subplans); id > 0; id--)
 	{
 		Plan **plan = (Plan **) &lfirst(list_nth_cell(stmt->subplans, id - 1));

@@ -15,7 +15,7 @@ typedef struct Survey
 	List *init_plans;	 /* SubPlan * */
 	List *cte_scans;	 /* that substitutes can replace */
 	Bitmapset *unshared; /* the plan ids of other CTE scans */
-	bool asks_for_order;
+	bool has_written_order;
 } Survey;
 
 static void
@@ -25,7 +25,7 @@ survey(Plan *plan, bool rewritable, Survey *s)
 	if (plan == NULL)
 		return;
 	s->init_plans = list_concat(s->init_plans, plan->initPlan);
-	s->asks_for_order |=
+	s->has_written_order |=
 		bifang_plan_is_our_scan(plan) &&
 		boolVal(list_nth(((ForeignScan *) plan)->fdw_private, BIFANG_PLAN_ORDER_BY));
 	if (IsA(plan, CteScan) && rewritable)
@@ -90,7 +90,7 @@ bifang_statement_new(PlannedStmt *stmt, int eflags)
 		survey(plan, bifang_vector_aggregates && only_reads && (eflags & EXEC_FLAG_BACKWARD) == 0,
 			   &found);
 	}
-	s->asks_for_order = found.asks_for_order;
+	s->has_written_order = found.has_written_order;
 	classify_params(s, found.init_plans);
 	bifang_foreach (CteScan, scan, found.cte_scans)
 	{

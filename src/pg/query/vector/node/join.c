@@ -59,15 +59,17 @@ size_of(const Plan *plan)
 	return plan->plan_rows * (plan->plan_width + ROW_BYTES);
 }
 
-/* A subquery among the results becomes a left join, and people expect the rows to stay in place. */
+/* A left join with a small second input is not worth swapping, which would shuffle stored rows. */
 static bool
-keeps_order(const BifangSubstitute *s)
+hashes_first_input(const BifangSubstitute *s)
 {
 	const Join *join = bifang_replaced_node(s);
+	const double second = size_of(join->plan.righttree);
 
-	return s->place.ordered &&
-		   (s->top != NULL || (join->jointype == JOIN_LEFT &&
-							   size_of(join->plan.righttree) < (double) get_hash_memory_limit()));
+	if (s->top != NULL || bifang_keeps_input_order(s) || size_of(join->plan.lefttree) >= second)
+		return false;
+	return !s->place.ordered || join->jointype != JOIN_LEFT ||
+		   second >= (double) get_hash_memory_limit();
 }
 
 /* The expressions that decide which rows are paired, before any condition. */
@@ -114,9 +116,8 @@ accept_node(BifangSubstitute *s)
 	if (may_fail_behind_match(join))
 		return "a condition might fail for rows behind the first match";
 	s->inputs[1] = s->top != NULL ? &plan->righttree : &plan->righttree->lefttree;
-	s->swapped =
-		size_of(plan->lefttree) < size_of(plan->righttree) && !keeps_order(s) && s->top == NULL;
-	s->below[0].ordered = keeps_order(s);
+	s->swapped = hashes_first_input(s);
+	s->below[0].ordered = bifang_keeps_input_order(s);
 	s->below[1].ordered = false;
 	s->below[!s->swapped].stops_early = false;
 	s->below[!s->swapped].repeats &=
@@ -185,7 +186,7 @@ bifang_build_join_node(BifangNode *n, Bitmapset *columns)
 	set_type(&j, join->join.jointype);
 	j.cache = n->cache;
 	j.top = s->top != NULL ? s : NULL;
-	j.keeps_order = s->top != NULL && s->place.ordered;
+	j.keeps_order = s->below[0].ordered;
 	j.keeps_table = n->cache != NULL || (s->below[!j.build].repeats && !s->below[j.build].repeats);
 	j.build_rows = (*s->inputs[j.build])->plan_rows;
 	j.build_rows_max = j.keeps_table && n->cache == NULL ? 0 : build_rows_max(n);

@@ -37,8 +37,8 @@ typedef struct BifangStatement
 	Bitmapset *ordered_ctes;	/* shared CTEs whose row order a reader needs */
 	/* Shared CTEs whose reader needs their order, so that their sorts cannot be skipped. */
 	Bitmapset *sorted_ctes;
-	Bitmapset *early_ctes; /* shared CTEs that a reader may not read to the end */
-	bool asks_for_order;   /* the statement may have an ORDER BY that its rows must follow */
+	Bitmapset *early_ctes;	/* shared CTEs that a reader may not read to the end */
+	bool has_written_order; /* of its result; see pg/query/planner/written_order.h */
 } BifangStatement;
 
 /* The requirements that a plan node's ancestors place on it. */
@@ -181,6 +181,14 @@ extern List *bifang_order_of_plan(const Plan *plan);
  */
 extern const char *
 bifang_expression_refusal(const void *e, const BifangNodeDemands *place, bool marks);
+
+/* ---- the order of rows (order.c) ---- */
+
+/* Returns the true equality by which the planner tells a hash join to keep its outer rows' order.
+ */
+extern Expr *bifang_ordered_join_marker(void);
+/* Must a join or a window take the rows of its first input in their order, and keep that? */
+extern bool bifang_keeps_input_order(const BifangSubstitute *s);
 
 /* ---- when rows may be reused, dropped or read ahead (reuse.c) ---- */
 

@@ -171,7 +171,7 @@ passed_on(const Plan *plan, const BifangRowKey *key)
 }
 
 static bool
-keeps_order(const Plan *plan)
+passes_order_on(const Plan *plan)
 {
 	if (IsA(plan, Agg))
 		return ((const Agg *) plan)->aggstrategy == AGG_SORTED &&
@@ -196,7 +196,7 @@ bifang_order_of_plan(const Plan *plan)
 		return with_nulls(bifang_keys_of(plan, merge->numCols, merge->sortColIdx,
 										 merge->sortOperators, merge->collations),
 						  merge->nullsFirst);
-	if (!keeps_order(plan))
+	if (!passes_order_on(plan))
 		return NIL;
 	keys = bifang_order_of_plan(IsA(plan, SubqueryScan) ? ((const SubqueryScan *) plan)->subplan
 														: plan->lefttree);

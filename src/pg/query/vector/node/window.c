@@ -140,14 +140,6 @@ presorted_order(const WindowAgg *w)
 	return keys;
 }
 
-/* People sort a subquery to break the ties of a window. */
-static bool
-has_further_keys(const WindowAgg *w)
-{
-	return !IsA(w->plan.lefttree, WindowAgg) &&
-		   list_length(bifang_order_of_plan(w->plan.lefttree)) > w->partNumCols + w->ordNumCols;
-}
-
 /* Arguments ----------------------------------------------------------------------------------- */
 
 static bool
@@ -223,8 +215,7 @@ accept_node(BifangSubstitute *s)
 		return "the window may need only its first rows";
 	if ((s->place.stops_early || w->runCondition != NIL) && aggregates_may_fail(w))
 		return "an argument might fail for rows that are not wanted";
-	s->presorted = bifang_needs_sorted_rows(&s->place) || w->partNumCols == 0 ||
-				   has_further_keys(w) || !find_order(w, &s->order);
+	s->presorted = bifang_keeps_input_order(s) || w->partNumCols == 0 || !find_order(w, &s->order);
 	if (s->presorted)
 		s->order = presorted_order(w);
 	bifang_reads_all(s, s->presorted);

@@ -96,15 +96,22 @@ hash_clauses(const RelOptInfo *join, const Sides *s, const List *restrictions, b
 	return clauses;
 }
 
+RestrictInfo *
+bifang_true_hash_clause(Expr *equality)
+{
+	RestrictInfo *r = makeNode(RestrictInfo);
+
+	r->clause = equality;
+	r->hashjoinoperator = ((OpExpr *) r->clause)->opno;
+	return r;
+}
+
 /* A hash join needs an equality, and this one holds for all pairs. */
 static RestrictInfo *
 always_true(void)
 {
-	RestrictInfo *r = makeNode(RestrictInfo);
-
-	r->clause = bifang_operation("=", bifang_number(INT8OID, 0), bifang_number(INT8OID, 0));
-	r->hashjoinoperator = ((OpExpr *) r->clause)->opno;
-	return r;
+	return bifang_true_hash_clause(
+		bifang_operation("=", bifang_number(INT8OID, 0), bifang_number(INT8OID, 0)));
 }
 
 static Path *

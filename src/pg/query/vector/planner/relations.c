@@ -48,5 +48,5 @@ any_is_ours(PlannerInfo *root, const Bitmapset *relids)
 bool
 bifang_rel_reads_ours(PlannerInfo *root, const RelOptInfo *rel)
 {
-	return any_is_ours(root, rel->relids);
+	return any_is_ours(root, rel != NULL ? rel->relids : NULL);
 }

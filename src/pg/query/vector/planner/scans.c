@@ -14,6 +14,7 @@
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/query/vector/node/node.h"
+#include "pg/query/vector/planner/internal.h"
 
 /* A table of another kind with so many times as many rows needs the workers more. */
 #define OTHER_ROWS_FACTOR 4
@@ -112,6 +113,12 @@ bifang_prefer_threads(PlannerInfo *root, RelOptInfo *rel, const RangeTblEntry *r
 		!bifang_plan_is_ours(rel) || !bifang_plan_has_threads(rel) ||
 		!threads_do_the_work(root, rel))
 		return;
+	bifang_forbid_workers(rel);
+}
+
+void
+bifang_forbid_workers(RelOptInfo *rel)
+{
 	rel->consider_parallel = false;
 	rel->partial_pathlist = NIL;
 	bifang_foreach (Path, path, rel->pathlist)
