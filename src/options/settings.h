@@ -55,6 +55,7 @@ typedef struct BfEngineSettings
 	bool vector_join_rows;
 	bool vector_groups;
 	bool subquery_joins;
+	bool enable_run_constants;
 	bool member_columns;
 	bool vector_filters;
 	bool join_filters;

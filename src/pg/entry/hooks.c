@@ -75,11 +75,13 @@ on_plan(Query *query, BIFANG_PLAN_PARAMETERS)
 	const BifangPlanner planner = {next_planner != NULL ? next_planner : standard_planner,
 								   BIFANG_PLAN_ARGUMENTS};
 	const int level = NewGUCNestLevel(); /* ends the setting of on_relation_info */
+	Query *unplanned = bifang_binding_prepare(query, params);
 	List *partitions = NIL;
 	PlannedStmt *stmt;
 
 	bifang_utility_translate_conflict(query, &partitions);
-	stmt = bifang_plan_subqueries(query, &planner, bifang_vectors_leave_candidates);
+	stmt = bifang_plan_statement(query, &planner);
+	bifang_binding_keep(stmt, unplanned, options);
 	stmt->relationOids = list_concat(stmt->relationOids, partitions);
 	bifang_replace_size_calls(stmt);
 	AtEOXact_GUC(true, level);
@@ -173,15 +175,18 @@ on_join_search(PlannerInfo *root, int n_levels, List *rels)
 static MemoryContext
 rewrite_plan(QueryDesc *query, int eflags)
 {
-	const bool on_vectors = bifang_vectors_may_gain(query->plannedstmt);
+	const bool binds = bifang_binding_is_due(query->plannedstmt);
 	MemoryContext cxt;
 	MemoryContext caller;
 
-	if (!on_vectors && !bifang_batch_needs_nodes(query->plannedstmt))
+	if (!binds && !bifang_vectors_may_gain(query->plannedstmt) &&
+		!bifang_batch_needs_nodes(query->plannedstmt))
 		return NULL;
 	cxt = AllocSetContextCreate(CurrentMemoryContext, "bifang plan", ALLOCSET_DEFAULT_SIZES);
 	caller = MemoryContextSwitchTo(cxt);
-	if (on_vectors)
+	if (binds)
+		query->plannedstmt = bifang_binding_plan(query, eflags);
+	if (bifang_vectors_may_gain(query->plannedstmt))
 		query->plannedstmt = bifang_vectors_rewrite(query->plannedstmt, eflags);
 	if (bifang_batch_needs_nodes(query->plannedstmt))
 		query->plannedstmt = bifang_batch_add_nodes(query->plannedstmt);

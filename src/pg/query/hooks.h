@@ -7,6 +7,7 @@
 
 #include "postgres.h"
 
+#include "executor/execdesc.h"
 #include "optimizer/planner.h"
 #include "utils/selfuncs.h"
 
@@ -34,10 +35,30 @@ extern PlannedStmt *bifang_plan_with_nulls(const BifangPlanner *planner, Query *
 /* Makes the planner forget which columns of a new relation are NOT NULL. */
 extern void bifang_expect_nulls(PlannerInfo *root, RelOptInfo *rel, Oid relid);
 
-typedef bool (*BifangPlanTest)(const PlannedStmt *planned, bool scrolls);
-/* Plans the query with `planner`, with its correlated subqueries as joins where that is cheaper. */
-extern PlannedStmt *
-bifang_plan_subqueries(Query *q, const BifangPlanner *planner, BifangPlanTest is_refused);
+typedef bool (*BifangPlanTest)(const PlannedStmt *planned);
+/* Plans the query with `planner`, with its correlated subqueries as joins where that is cheaper.
+ * Sets *has_joined if the plan may have such a join. */
+extern PlannedStmt *bifang_plan_subqueries(Query *q, const BifangPlanner *planner,
+										   BifangPlanTest is_refused, bool *has_joined);
+/* Plans any statement. A cursor gets the plan that its query has when it is typed. */
+extern PlannedStmt *bifang_plan_statement(Query *q, const BifangPlanner *planner);
+
+/*
+ * Puts the parameters of a custom plan into the query, before it is planned. Returns a copy for
+ * bifang_binding_keep, or NULL if the query cannot scan one of our tables.
+ */
+extern Query *bifang_binding_prepare(Query *q, ParamListInfo params);
+/* Stores the copy, which may be NULL, in the plan if the values of a run could give a better one.
+ */
+extern void bifang_binding_keep(PlannedStmt *stmt, Query *unplanned, int options);
+/* True if the plan has such a copy. Called for every statement of the session. */
+extern bool bifang_binding_is_due(const PlannedStmt *stmt);
+/*
+ * Returns the plan for a run, in which its parameters, stable functions and uncorrelated subqueries
+ * are constants; or else the run's own. The current memory context must last as long as the run.
+ */
+extern PlannedStmt *bifang_binding_plan(const QueryDesc *run, int eflags);
+
 /*
  * Supplies planner statistics from file metadata for a column that was never analyzed. Returns
  * false if there are none.
@@ -83,6 +104,6 @@ extern PlannedStmt *bifang_vectors_rewrite(const PlannedStmt *planned, int eflag
  * True if a top-N join (a subquery with ORDER BY and LIMIT, as a join) would be left to
  * PostgreSQL's executor, which rereads all candidates for each outer row.
  */
-extern bool bifang_vectors_leave_candidates(const PlannedStmt *planned, bool scrolls);
+extern bool bifang_vectors_leave_candidates(const PlannedStmt *planned);
 
 #endif

@@ -27,6 +27,7 @@ extern BfSettings bifang_settings;
 #define bifang_vector_join_rows (bifang_settings.engine.vector_join_rows)
 #define bifang_vector_groups (bifang_settings.engine.vector_groups)
 #define bifang_subquery_joins (bifang_settings.engine.subquery_joins)
+#define bifang_enable_run_constants (bifang_settings.engine.enable_run_constants)
 #define bifang_member_columns (bifang_settings.engine.member_columns)
 #define bifang_vector_filters (bifang_settings.engine.vector_filters)
 #define bifang_join_filters (bifang_settings.engine.join_filters)

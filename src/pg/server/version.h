@@ -158,6 +158,20 @@ bifang_selected_columns(PlannerInfo *root, Index rti)
 #define bifang_selected_of(query, rte) (&(rte)->selectedCols)
 #endif
 
+/* Whose privileges count for an entry of a query? InvalidOid: the current user's. */
+static inline Oid
+bifang_entry_user(const Query *q, const RangeTblEntry *rte)
+{
+#if PG_VERSION_NUM >= 160000
+	if (rte->perminfoindex == 0)
+		return InvalidOid;
+	return list_nth_node(RTEPermissionInfo, q->rteperminfos, (int) rte->perminfoindex - 1)
+		->checkAsUser;
+#else
+	return rte->checkAsUser;
+#endif
+}
+
 /* The privileges that a plan needs, as a list of BifangNeededPrivileges. */
 #if PG_VERSION_NUM >= 160000
 typedef RTEPermissionInfo BifangNeededPrivileges;
@@ -390,7 +404,11 @@ bifang_copy_table_entry(Query *to, const Query *from, const RangeTblEntry *rte)
 #if PG_VERSION_NUM >= 160000
 #define bifang_may_execute(function) \
 	(object_aclcheck(ProcedureRelationId, function, GetUserId(), ACL_EXECUTE) == ACLCHECK_OK)
+#define bifang_may_use_schema(schema) \
+	(object_aclcheck(NamespaceRelationId, schema, GetUserId(), ACL_USAGE) == ACLCHECK_OK)
 #else
+#define bifang_may_use_schema(schema) \
+	(pg_namespace_aclcheck(schema, GetUserId(), ACL_USAGE) == ACLCHECK_OK)
 #define bifang_may_execute(function) \
 	(pg_proc_aclcheck(function, GetUserId(), ACL_EXECUTE) == ACLCHECK_OK)
 #endif
@@ -484,14 +502,16 @@ bifang_json_query_of(const Expr *e, BifangJsonQuery *out)
 					   &(TM_FailureData){0})
 #define bifang_heap_scan(rel, snap) table_beginscan(rel, snap, 0, NULL, SO_NONE)
 #define bifang_heap_scan_range(...) table_beginscan_tidrange(__VA_ARGS__, SO_NONE)
-#define bifang_plan_query(query, text, params) pg_plan_query(query, text, 0, params, NULL)
+#define bifang_plan_query(...) pg_plan_query(__VA_ARGS__, NULL)
+#define bifang_inline_function_entry(root, rte) inline_function_in_from(root, rte)
 #else
 #define bifang_heap_delete(rel, tid, cid, wait)                               \
 	table_tuple_delete(rel, tid, cid, InvalidSnapshot, InvalidSnapshot, wait, \
 					   &(TM_FailureData){0}, false)
 #define bifang_heap_scan(rel, snap) table_beginscan(rel, snap, 0, NULL)
 #define bifang_heap_scan_range(...) table_beginscan_tidrange(__VA_ARGS__)
-#define bifang_plan_query(query, text, params) pg_plan_query(query, text, 0, params)
+#define bifang_plan_query(...) pg_plan_query(__VA_ARGS__)
+#define bifang_inline_function_entry(root, rte) inline_set_returning_function(root, rte)
 #endif
 
 /* Fields, variables and constants that have another name or form from 19 on. */

@@ -69,7 +69,7 @@ bifang_utility_run(const BifangUtility *u, Query *query, DestReceiver *dest)
 
 	bifang_foreach (Query, rewritten, QueryRewrite(query))
 	{
-		PlannedStmt *plan = bifang_plan_query(rewritten, u->text, u->params);
+		PlannedStmt *plan = bifang_plan_query(rewritten, u->text, 0, u->params);
 		QueryDesc *run;
 
 		CommandCounterIncrement();

@@ -190,8 +190,8 @@ copy_records(Relation rel, const BifangOptions *feed)
 													   sql, NULL, 0, NULL);
 	Copier c = {*None_Receiver, CreateExecutorState(), makeNode(ResultRelInfo)};
 	QueryDesc *query =
-		CreateQueryDesc(bifang_plan_query(linitial(queries), sql, NULL), sql, GetActiveSnapshot(),
-						InvalidSnapshot, &c.receiver, NULL, NULL, 0);
+		CreateQueryDesc(bifang_plan_query(linitial(queries), sql, 0, NULL), sql,
+						GetActiveSnapshot(), InvalidSnapshot, &c.receiver, NULL, NULL, 0);
 	int64 rows;
 
 	c.receiver.receiveSlot = copy_row;

@@ -8,6 +8,7 @@
 
 #include "pg/query/executor/internal.h"
 #include "pg/query/planner/plan.h"
+#include "pg/server/lists.h"
 #include "pg/server/version.h"
 
 /* The predicates that the scan itself uses to leave out files and rows. */
@@ -24,6 +25,28 @@ explain_filter(ForeignScanState *node, ExplainState *es)
 						deparse_expression((Node *) make_ands_explicit(plan->fdw_exprs), context,
 										   es->verbose, false),
 						es);
+}
+
+/* The subqueries that ran before the statement was planned, each as the text of its plan. */
+static void
+explain_run_first(const ForeignScan *scan, ExplainState *es)
+{
+	List *texts = NIL;
+
+	bifang_foreach (String, plan, list_nth(scan->fdw_private, BIFANG_PLAN_RUN_FIRST))
+		texts = lappend(texts, strVal(plan));
+	if (texts != NIL && es->format != EXPLAIN_FORMAT_TEXT)
+	{
+		ExplainPropertyList("Subqueries Run First", texts, es);
+		return;
+	}
+	bifang_foreach (const char, text, texts)
+	{
+		appendStringInfo(es->str, "%*sSubquery Run First:\n", es->indent * 2, "");
+		for (const char *end; (end = strchr(text, '\n')) != NULL; text = end + 1)
+			appendStringInfo(es->str, "%*s%.*s\n", es->indent * 2 + 2, "", (int) (end - text),
+							 text);
+	}
 }
 
 void
@@ -46,4 +69,5 @@ bifangExplainForeignScan(ForeignScanState *node, ExplainState *es)
 									 "a parameter or a subquery",
 									 bifang_sieve_first_left(n->sieve)),
 							es);
+	explain_run_first((ForeignScan *) node->ss.ps.plan, es);
 }

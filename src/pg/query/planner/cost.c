@@ -15,15 +15,11 @@
 #include "utils/lsyscache.h"
 #include "utils/syscache.h"
 
-#include "pg/query/planner/members.h"
 #include "pg/scan/read/worklist.h"
 #include "pg/server/columns.h"
 #include "pg/server/dependence.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
-
-/* Making a whole jsonb, in terms of cpu_tuple_cost. */
-#define DOCUMENT_COST_FACTOR 10
 
 /* How often a correlated subquery runs; nobody says. */
 #define SUBQUERY_RUNS 20.0
@@ -309,7 +305,5 @@ bifang_scan_cost(PlannerInfo *root, RelOptInfo *rel, const BifangScanAsk *ask, C
 	cost = bf_scan_cost(&e, &units);
 	*startup = cost.startup + (qual.startup + rel->reltarget->cost.startup);
 	*run = cost.run + (ask->batches ? 0 : ask->rows * rel->reltarget->cost.per_tuple);
-	if (bifang_members_lack_parameters(root, rel))
-		*run += rows * e.file_part * DOCUMENT_COST_FACTOR * cpu_tuple_cost;
 	Assert(*run >= 0);
 }

@@ -17,7 +17,6 @@
 
 #include "pg/expr/json/use.h"
 #include "pg/expr/nodes.h"
-#include "pg/server/dependence.h"
 
 /* Names are looked for one by one. */
 #define PATHS_MAX 256
@@ -168,29 +167,4 @@ bool
 bifang_members_suffice(Node *e, const Var *column)
 {
 	return !needs_all(e, &(Uses){column->varno, column->varattno});
-}
-
-/* Does an operator or a function take a document, and a parameter beside it? */
-static bool
-has_open_key(Node *node, void *context)
-{
-	const SubscriptingRef *ref = (const SubscriptingRef *) node;
-	List *args;
-
-	if (node == NULL)
-		return false;
-	args = IsA(node, SubscriptingRef) ? lcons(ref->refexpr, list_copy(ref->refupperindexpr))
-									  : bifang_arguments_of((Expr *) node);
-	return (args != NIL && exprType(linitial(args)) == JSONBOID &&
-			contain_var_clause(linitial(args)) &&
-			bifang_has_parameter((Node *) list_copy_tail(args, 1), PARAM_EXTERN)) ||
-		   expression_tree_walker(node, has_open_key, NULL);
-}
-
-bool
-bifang_members_lack_parameters(PlannerInfo *root, const RelOptInfo *rel)
-{
-	return root->glob->boundParams == NULL &&
-		   (has_open_key((Node *) extract_actual_clauses(rel->baserestrictinfo, false), NULL) ||
-			has_open_key((Node *) root->processed_tlist, NULL));
 }

@@ -25,10 +25,4 @@ extern const BfMemberTree *bifang_members_tested(const BifangColumn *c, List *co
 /* Does the expression need only members of that column, or nothing of it? */
 extern bool bifang_members_suffice(Node *e, const Var *column);
 
-/*
- * True for a generic plan in which a JSON key, pattern or path is a parameter. It needs whole
- * documents, where a custom plan would not.
- */
-extern bool bifang_members_lack_parameters(PlannerInfo *root, const RelOptInfo *rel);
-
 #endif

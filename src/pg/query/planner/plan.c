@@ -26,6 +26,7 @@
 
 #include "pg/catalog/key/key.h"
 #include "pg/catalog/option/options.h"
+#include "pg/expr/nodes.h"
 #include "pg/expr/push/pushdown.h"
 #include "pg/query/fdw.h"
 #include "pg/query/hooks.h"
@@ -454,6 +455,28 @@ bifang_plan_scan(PlannerInfo *root, RelOptInfo *rel)
 
 /* ---- plan ---- */
 
+/* Only the estimate of an equality with a column holds for any value. */
+static bool
+looks_up(PlannerInfo *root, RelOptInfo *rel, const List *clauses)
+{
+	BifangScanAsk ask = plain_ask(root, rel);
+
+	ask.pushed = NIL;
+	bifang_foreach_node (RestrictInfo, r, clauses)
+	{
+		const OpExpr *op = (const OpExpr *) r->clause;
+
+		if (IsA(op, OpExpr) && get_oprrest(op->opno) == F_EQSEL &&
+			(IsA(bifang_strip_relabel(linitial(op->args)), Var) ||
+			 IsA(bifang_strip_relabel(llast(op->args)), Var)) &&
+			is_pushed(rel, r))
+			ask.pushed = lappend(ask.pushed, r);
+	}
+	ask.rows =
+		rel->tuples * clauselist_selectivity(root, ask.pushed, (int) rel->relid, JOIN_INNER, NULL);
+	return ask.pushed != NIL && at_most_keys(rel, &ask) <= BIFANG_LOOK_UP_ROWS_MAX;
+}
+
 static const PlannerInfo *
 outermost(const PlannerInfo *root)
 {
@@ -484,7 +507,8 @@ bifangGetForeignPlan(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid, For
 		tlist, clauses, rel->relid, pushed,
 		list_concat(list_make5(attrs, bifang_top_plan(root, rel), NIL,
 							   bifang_members_plan(root, rel, attrs, clauses), makeInteger(pruned)),
-					list_make2(makeBoolean(threads_search(root, rel)),
-							   makeBoolean(bifang_has_written_order(outermost(root), NULL)))),
+					list_make5(makeBoolean(threads_search(root, rel)),
+							   makeBoolean(bifang_has_written_order(outermost(root), NULL)),
+							   makeBoolean(looks_up(root, rel, scan_clauses)), NIL, NIL)),
 		NIL, NIL, outer_plan);
 }

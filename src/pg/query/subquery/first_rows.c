@@ -32,18 +32,15 @@
 
 /* No expression is computed here, since the planner may drop this query, and its errors with it. */
 int64
-bifang_row_count(Node *clause, const BifangRewritePass *pass)
+bifang_row_count(Node *clause)
 {
 	Node *count = clause != NULL ? clause : (Node *) bifang_number(INT8OID, 0);
-	PlannerGlobal glob = {.type = T_PlannerGlobal, .boundParams = pass->params};
-	PlannerInfo root = {.type = T_PlannerInfo, .glob = &glob};
 	const Oid function = bifang_function_of((Expr *) count);
 	const Node *plain = function == F_INT8_INT4 || function == F_INT8_INT2
 							? linitial(((FuncExpr *) count)->args)
 							: count;
-	const Const *k = IsA(plain, Const) || IsA(plain, Param)
-						 ? bifang_constant((Expr *) eval_const_expressions(&root, count))
-						 : NULL;
+	const Const *k =
+		IsA(plain, Const) ? bifang_constant((Expr *) eval_const_expressions(NULL, count)) : NULL;
 
 	return k == NULL || (uint64) DatumGetInt64(k->constvalue) > PG_INT32_MAX
 			   ? PG_INT32_MAX
@@ -165,7 +162,7 @@ bifang_find_first_documents(Query *q, BifangRewritePass *pass)
 		!bifang_may_execute(F_JSONB_EXTRACT_PATH_TEXT) ||
 		!bifang_may_execute(F_OCTET_LENGTH_TEXT) || !bifang_may_execute(F_INT4LT))
 		return;
-	n = bifang_row_count(q->limitCount, pass) + bifang_row_count(q->limitOffset, pass);
+	n = bifang_row_count(q->limitCount) + bifang_row_count(q->limitOffset);
 	if (n > BIFANG_MEMBER_VALUES_MAX)
 		return;
 	member = ordering_member(q);

@@ -15,6 +15,7 @@
 #include "rewrite/rewriteManip.h"
 
 #include "pg/expr/nodes.h"
+#include "pg/query/subquery/sources.h"
 #include "pg/query/subquery/subquery.h"
 
 /* The aliases of the subqueries that the rewrites add. */
@@ -27,21 +28,6 @@
  * of a subquery's runs is often estimated far too low, and a hash join hardly depends on it.
  */
 #define BIFANG_DOUBT_FACTOR 10.0
-
-/* A query and the chain of enclosing queries, in which its CTEs are looked up. */
-typedef struct BifangScope
-{
-	Query *query;
-	const struct BifangScope *outer; /* the enclosing query; NULL at the top */
-} BifangScope;
-
-/* The tables and CTEs that a query reads, also through views and CTEs. */
-typedef struct BifangSources
-{
-	List *tables; /* OidList, with partitions and children */
-	List *ctes;	  /* CommonTableExpr * of the CTEs that are read */
-	bool ours;	  /* at least one of the tables is a bifang_fdw table */
-} BifangSources;
 
 /*
  * State of one pass that rewrites a statement's subqueries as joins. A rewrite is doubtful if the
@@ -57,9 +43,8 @@ typedef struct BifangRewritePass
 	 * gain.
 	 */
 	double factor;
-	ParamListInfo params; /* parameter values of a custom plan; may be NULL */
-	bool keeps_loops;	  /* the pass rewrites no subquery as a top-N join */
-	bool has_candidates;  /* the pass has rewritten a subquery as a top-N join */
+	bool keeps_loops;	 /* the pass rewrites no subquery as a top-N join */
+	bool has_candidates; /* the pass has rewritten a subquery as a top-N join */
 } BifangRewritePass;
 
 /* A query whose own subqueries are being rewritten. */
@@ -95,27 +80,6 @@ typedef struct BifangUncorrelated
 	/* The subquery refers to the outer query other than by the comparison of IN. */
 	bool correlated;
 } BifangUncorrelated;
-
-/* ---- the tables that a query reads (sources.c) ---- */
-
-/* Returns the OIDs of the entry's table and of all its partitions or children. */
-extern List *bifang_entry_tables(const RangeTblEntry *rte);
-/* Finds the query of a subquery in FROM, or of a CTE that the server will treat as one. */
-extern bool
-bifang_entry_scope(const RangeTblEntry *rte, const BifangScope *scope, BifangScope *inner);
-/*
- * Finds the tables and CTEs that the query reads. Without `everywhere`, it looks only at the FROM
- * clauses.
- */
-extern BifangSources bifang_sources_of(const BifangScope *scope, bool everywhere);
-/* True if the sources are only small heap tables, functions and VALUES. */
-extern bool bifang_sources_are_small(const BifangSources *sources);
-/* True if the entry includes lake tables, and all its scans in one statement see the same rows. */
-extern bool bifang_entry_is_stable_lake(const RangeTblEntry *rte);
-/* Might the query find the rows that have some value of `key` without a scan? */
-extern bool bifang_may_look_up(const BifangScope *scope, Node *key);
-/* True if WHERE CURRENT OF might work with a cursor for the query. */
-extern bool bifang_query_may_be_updated(const Query *q);
 
 /*
  * The functions below inspect and build parts of queries. `context` is for the server's walkers,
@@ -279,7 +243,7 @@ extern Node *bifang_with_recheck(const Query *q, const Node *written, Node *join
  * Returns the value of a LIMIT or OFFSET: 0 without the clause, and PG_INT32_MAX if it is unknown,
  * NULL, negative or greater than that.
  */
-extern int64 bifang_row_count(Node *clause, const BifangRewritePass *pass);
+extern int64 bifang_row_count(Node *clause);
 /* True if the query returns whole JSON documents, with ORDER BY on a member and a LIMIT. */
 extern bool bifang_wants_first_documents(const Query *q);
 /*

@@ -256,8 +256,8 @@ static bool
 end_rewrite(Rewrite *r)
 {
 	const Query *q = r->written;
-	const int64 offset = bifang_row_count(q->limitOffset, r->level->pass);
-	const int64 count = q->hasAggs ? 1 : bifang_row_count(q->limitCount, r->level->pass);
+	const int64 offset = bifang_row_count(q->limitOffset);
+	const int64 count = q->hasAggs ? 1 : bifang_row_count(q->limitCount);
 
 	if (q->hasAggs)
 		aggregate_candidates(r);
@@ -339,7 +339,7 @@ bifang_value_as_top_join(BifangLevel *level, const SubLink *link)
 	Var *found = NULL;
 	Rewrite r;
 
-	if ((!q->hasAggs && bifang_row_count(q->limitCount, level->pass) != 1) ||
+	if ((!q->hasAggs && bifang_row_count(q->limitCount) != 1) ||
 		!begin_rewrite(&r, level, q, false))
 		return NULL;
 	/* Without a row, only a plain column is NULL by itself. */

@@ -6,7 +6,6 @@
 #include "pg/query/hooks.h"
 #include "pg/query/subquery/internal.h"
 
-#include "executor/executor.h"
 #include "miscadmin.h"
 #include "optimizer/planner.h"
 #include "utils/acl.h"
@@ -87,14 +86,12 @@ plan_form(const Planning *p, BifangRewritePass *pass)
 	Query *copy = copyObjectImpl(p->query);
 	PlannedStmt *stmt;
 
-	visit((Node *) copy,
-		  &(Visit){pass, .limited = (p->planner.options & CURSOR_OPT_FAST_PLAN) != 0});
+	visit((Node *) copy, &(Visit){pass});
 	stmt = bifang_plan_with_nulls(&p->planner, pass->changed ? copy : p->query);
 	stmt->dependsOnRole |= pass->changed; /* another role may lack the privileges of the joins */
-	if (!pass->has_candidates ||
-		!p->is_refused(stmt, (p->planner.options & CURSOR_OPT_SCROLL) != 0))
+	if (!pass->has_candidates || !p->is_refused(stmt))
 		return stmt;
-	*pass = (BifangRewritePass){pass->dares, .params = p->planner.params, .keeps_loops = true};
+	*pass = (BifangRewritePass){pass->dares, .keeps_loops = true};
 	return plan_form(p, pass);
 }
 
@@ -116,24 +113,20 @@ may_select(const BifangNeededPrivileges *p)
 }
 
 PlannedStmt *
-bifang_plan_subqueries(Query *q, const BifangPlanner *planner, BifangPlanTest is_refused)
+bifang_plan_subqueries(Query *q, const BifangPlanner *planner, BifangPlanTest is_refused,
+					   bool *has_joined)
 {
-	const int options = planner->options;
 	Planning p = {q, *planner, is_refused};
-	BifangRewritePass all = {.dares = true, .params = planner->params};
+	BifangRewritePass all = {.dares = true};
 	PlannedStmt *joined;
 	PlannedStmt *plain;
 
-	/* A cursor's current row is lost in a join. */
+	*has_joined = false;
 	if (!bifang_subquery_joins || !has_subqueries((Node *) q, NULL) ||
-		!bifang_sources_of(&(BifangScope){q}, true).ours ||
-		((options & CURSOR_OPT_FAST_PLAN) != 0 && bifang_query_may_be_updated(q)))
+		!bifang_sources_of(&(BifangScope){q}, true).ours)
 		return bifang_plan_with_nulls(planner, q);
-	/* A cursor without SCROLL may go back if its plan can, and a join cannot. */
-	if ((options & (CURSOR_OPT_FAST_PLAN | CURSOR_OPT_NO_SCROLL)) == CURSOR_OPT_FAST_PLAN &&
-		ExecSupportsBackwardScan(bifang_plan_with_nulls(planner, copyObjectImpl(q))->planTree))
-		p.planner.options |= CURSOR_OPT_SCROLL;
 	joined = plan_form(&p, &all);
+	*has_joined = all.changed;
 	/* A join needs privileges also where the server would drop its subquery as unused. */
 	bifang_foreach (BifangNeededPrivileges, needed,
 					all.changed ? bifang_needed_privileges(joined) : NIL)
@@ -141,6 +134,6 @@ bifang_plan_subqueries(Query *q, const BifangPlanner *planner, BifangPlanTest is
 			return bifang_plan_with_nulls(planner, q);
 	if (all.factor == 0)
 		return joined;
-	plain = plan_form(&p, &(BifangRewritePass){.params = planner->params});
+	plain = plan_form(&p, &(BifangRewritePass){.dares = false});
 	return joined->planTree->total_cost < plain->planTree->total_cost * all.factor ? joined : plain;
 }

@@ -1,7 +1,8 @@
 /*
- * pg/query/subquery/sources.c: which tables a query reads, and how it can find their rows; see
- * internal.h.
+ * pg/query/subquery/sources.c: see sources.h.
  */
+#include "pg/query/subquery/sources.h"
+
 #include "pg/query/subquery/internal.h"
 
 #include "access/relation.h"
@@ -105,15 +106,27 @@ search(Node *node, const Search *s)
 	return search(cte->ctequery, &within);
 }
 
-BifangSources
-bifang_sources_of(const BifangScope *scope, bool everywhere)
+static BifangSources
+sources_in(Node *node, const BifangScope *around, bool everywhere)
 {
 	BifangSources found = {0};
 
-	search((Node *) scope->query, &(Search){scope->outer, &found, everywhere});
+	search(node, &(Search){around, &found, everywhere});
 	bifang_foreach_oid (relid, found.tables)
 		found.ours = found.ours || bifang_table_is_ours(relid);
 	return found;
+}
+
+BifangSources
+bifang_sources_of(const BifangScope *scope, bool everywhere)
+{
+	return sources_in((Node *) scope->query, scope->outer, everywhere);
+}
+
+BifangSources
+bifang_sources_of_expression(Node *e, const BifangScope *scope)
+{
+	return sources_in(e, scope, true);
 }
 
 bool
@@ -233,20 +246,34 @@ bifang_may_look_up(const BifangScope *scope, Node *key)
 		   tables_may_look_up(bifang_sources_of(scope, false).tables, NULL);
 }
 
-bool
-bifang_query_may_be_updated(const Query *q)
+/* Each row of the cursor must come straight from a scan of a heap table. */
+static bool
+has_current_row(const BifangScope *scope)
 {
+	const Query *q = scope->query;
 	const List *from = q->jointree->fromlist;
 	const RangeTblEntry *rte;
+	BifangScope inner;
 
 	check_stack_depth();
-	if (q->setOperations != NULL)
-		return true;
-	if (q->hasAggs || list_length(from) != 1 || !IsA(linitial(from), RangeTblRef))
+	if (q->hasAggs || q->hasWindowFuncs || q->groupClause != NIL || q->distinctClause != NIL)
+		return false;
+	bifang_foreach (const RangeTblEntry, branch, q->setOperations != NULL ? q->rtable : NIL)
+		if (bifang_entry_scope(branch, scope, &inner) && has_current_row(&inner))
+			return true;
+	if (list_length(from) != 1 || !IsA(linitial(from), RangeTblRef))
 		return false;
 	rte = rt_fetch(linitial_node(RangeTblRef, from)->rtindex, q->rtable);
-	if (rte->rtekind == RTE_SUBQUERY)
-		return bifang_query_may_be_updated(rte->subquery);
-	return rte->rtekind == RTE_CTE ||
-		   (rte->rtekind == RTE_RELATION && !bifang_table_is_ours(rte->relid));
+	if (bifang_entry_scope(rte, scope, &inner))
+		return has_current_row(&inner);
+	bifang_foreach_oid (relid, rte->rtekind == RTE_RELATION ? bifang_entry_tables(rte) : NIL)
+		if (get_rel_relkind(relid) == RELKIND_RELATION)
+			return true;
+	return false;
+}
+
+bool
+bifang_query_may_be_updated(Query *q)
+{
+	return has_current_row(&(BifangScope){q});
 }

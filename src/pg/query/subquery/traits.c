@@ -393,7 +393,8 @@ bifang_fails_by_parameter(Node *node, void *context)
 	if (node == NULL || IsA(node, Query))
 		return node != NULL &&
 			   query_tree_walker((Query *) node, bifang_fails_by_parameter, NULL, 0);
-	return (bifang_is_often_guarded(node) && bifang_has_parameter(node, PARAM_EXTERN)) ||
+	return (bifang_is_often_guarded(node) &&
+			(bifang_has_parameter(node, PARAM_EXTERN) || !depends_on_rows(node, NULL))) ||
 		   expression_tree_walker(node, bifang_fails_by_parameter, NULL);
 }
 
@@ -410,7 +411,7 @@ bifang_parameter_is_guard(Node *node)
 
 		if (IsA(node, CaseExpr) && ((const CaseExpr *) node)->arg != NULL)
 			test = (Node *) ((const CaseExpr *) node)->arg;
-		if (bifang_has_parameter(test, PARAM_EXTERN) && !depends_on_rows(test, NULL))
+		if (!depends_on_rows(test, NULL))
 			return bifang_fails_by_parameter(node, NULL);
 	}
 	return false;

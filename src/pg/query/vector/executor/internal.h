@@ -40,7 +40,9 @@ struct BifangTopNode
  * Finds the parameters that never change, and the CTEs that vectorized nodes can share. See
  * statement.c.
  */
-extern BifangStatement *bifang_statement_new(PlannedStmt *stmt, int eflags);
+extern BifangStatement *bifang_statement_new(PlannedStmt *stmt);
+/* Returns a Material over the top of a finished plan, which can then go back. See cursor.c. */
+extern Plan *bifang_material_over(Plan *plan);
 /* Returns the JIT flags that the cost of the plan's non-vectorized part justifies. See jit.c. */
 extern int bifang_jit_flags(const PlannedStmt *stmt);
 /*

@@ -300,14 +300,14 @@ rewrite(Plan *plan, BifangNodeDemands place)
 
 /* A CTE comes before the subplans that read it. Parallel workers get the safe ones as they are. */
 static void
-rewrite_statement(PlannedStmt *stmt, int eflags)
+rewrite_statement(PlannedStmt *stmt)
 {
-	BifangStatement *s = bifang_statement_new(stmt, eflags);
+	BifangStatement *s = bifang_statement_new(stmt);
 
-	stmt->planTree = rewrite(
-		stmt->planTree,
-		(BifangNodeDemands){s, .ordered = true, .scrolls = (eflags & EXEC_FLAG_BACKWARD) != 0,
-							.spares_sorts = bifang_stored_order && !s->has_written_order});
+	stmt->planTree =
+		rewrite(stmt->planTree,
+				(BifangNodeDemands){s, .ordered = true,
+									.spares_sorts = bifang_stored_order && !s->has_written_order});
 	for (int id = list_length(stmt->subplans); id > 0; id--)
 	{
 		Plan **plan = (Plan **) &lfirst(list_nth_cell(stmt->subplans, id - 1));
@@ -350,16 +350,18 @@ bifang_vectors_rewrite(const PlannedStmt *planned, int eflags)
 {
 	PlannedStmt *stmt = copyObjectImpl(planned);
 
-	rewrite_statement(stmt, eflags);
+	rewrite_statement(stmt);
+	if ((eflags & EXEC_FLAG_BACKWARD) != 0 && !ExecSupportsBackwardScan(stmt->planTree))
+		stmt->planTree = bifang_material_over(stmt->planTree);
 	if (stmt->jitFlags != PGJIT_NONE && bifang_spare_jit)
 		stmt->jitFlags = bifang_jit_flags(stmt);
 	return stmt;
 }
 
 bool
-bifang_vectors_leave_candidates(const PlannedStmt *planned, bool scrolls)
+bifang_vectors_leave_candidates(const PlannedStmt *planned)
 {
-	const PlannedStmt *stmt = bifang_vectors_rewrite(planned, scrolls ? EXEC_FLAG_BACKWARD : 0);
+	const PlannedStmt *stmt = bifang_vectors_rewrite(planned, 0);
 	List *plans = lcons(stmt->planTree, list_copy(stmt->subplans));
 
 	bifang_foreach (Plan, plan, plans)

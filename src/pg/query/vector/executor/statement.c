@@ -3,7 +3,6 @@
  */
 #include "pg/query/vector/executor/internal.h"
 
-#include "executor/executor.h"
 #include "miscadmin.h"
 
 #include "pg/query/planner/plan.h"
@@ -75,7 +74,7 @@ can_share(BifangStatement *s, const CteScan *scan)
 }
 
 BifangStatement *
-bifang_statement_new(PlannedStmt *stmt, int eflags)
+bifang_statement_new(PlannedStmt *stmt)
 {
 	BifangStatement *s = palloc0(sizeof *s);
 	const bool only_reads = (stmt->commandType == CMD_SELECT || stmt->commandType == CMD_INSERT) &&
@@ -87,8 +86,7 @@ bifang_statement_new(PlannedStmt *stmt, int eflags)
 	bifang_foreach (Plan, plan, lcons(stmt->planTree, list_copy(stmt->subplans)))
 	{
 		bifang_dependence_add(&s->whole, bifang_plan_dependence(s->dependences, plan));
-		survey(plan, bifang_vector_aggregates && only_reads && (eflags & EXEC_FLAG_BACKWARD) == 0,
-			   &found);
+		survey(plan, bifang_vector_aggregates && only_reads, &found);
 	}
 	s->has_written_order = found.has_written_order;
 	classify_params(s, found.init_plans);

@@ -49,7 +49,7 @@ typedef struct BifangNodeDemands
 	bool ordered;		/* the order of the node's rows matters */
 	bool stops_early;	/* the parent may stop before the last row */
 	bool repeats;		/* the node may run more than once */
-	bool scrolls;		/* the node must run backwards, or return to a mark */
+	bool scrolls;		/* the node must return to a mark of a merge join */
 	bool rechecked;		/* the node reruns for single rows that were changed concurrently */
 	const Limit *limit; /* the Limit that takes the node's first rows; may be NULL */
 	Bitmapset *unused;	/* columns that a join above does not need */

@@ -1,0 +1,375 @@
+/*
+ * pg/query/binding/values.c: finds the stable functions and uncorrelated subqueries of a query, and
+ * replaces them by constants. README.md lists the rules.
+ */
+#include "pg/query/binding/internal.h"
+
+#include "access/transam.h"
+#include "catalog/pg_language.h"
+#include "catalog/pg_proc.h"
+#include "optimizer/clauses.h"
+#include "optimizer/optimizer.h"
+#include "parser/parse_coerce.h"
+#include "utils/fmgroids.h"
+#include "utils/syscache.h"
+
+#include "pg/expr/nodes.h"
+#include "pg/server/built_in.h"
+#include "pg/server/lists.h"
+
+/* An SQL function may call itself. */
+#define INLINED_DEPTH_MAX 8
+
+/* One walk over a statement. */
+typedef struct Pass
+{
+	BifangBinding *binding; /* NULL: the walk only looks */
+	List *known;			/* Known * */
+	bool is_worth_a_plan;
+} Pass;
+
+/* A key of GROUP BY must equal its copies, so equal values are computed once. */
+typedef struct Known
+{
+	const Node *value;
+	const List *ctes;
+	const Const *result; /* NULL if there is none */
+} Known;
+
+/* Where an expression stands. */
+typedef struct Place
+{
+	Pass *pass;
+	const BifangScope *scope;
+	Node *parent;	   /* the nearest expression around it that is not fixed; may be NULL */
+	bool is_condition; /* `parent` is a whole condition of WHERE or ON, or is NULL in one */
+	bool in_from;	   /* the query is a source of rows for another */
+	bool is_output;	   /* it is in the select list of a query that is no such source */
+	int inlined_depth;
+} Place;
+
+static Node *replace(Node *node, const Place *at);
+
+/* ---- what is fixed ---- */
+
+static bool
+may_change_settings(Oid function, void *context)
+{
+	return func_volatile(function) == PROVOLATILE_VOLATILE && !bifang_is_generator(function);
+}
+
+/* A statement that changes or locks rows may get a newer snapshot after a wait. */
+static bool
+unsettles_values(Node *node, void *context)
+{
+	Query *q = (Query *) node;
+
+	if (node == NULL)
+		return false;
+	if (!IsA(node, Query))
+		return check_functions_in_node(node, may_change_settings, NULL) ||
+			   expression_tree_walker(node, unsettles_values, NULL);
+	return (q->commandType != CMD_SELECT && q->commandType != CMD_INSERT) || q->rowMarks != NIL ||
+		   q->onConflict != NULL || q->hasModifyingCTE ||
+		   query_tree_walker(q, unsettles_values, NULL, 0);
+}
+
+/* Can a subquery that is `*depth` levels down give other rows when it runs on its own? */
+static bool
+needs_its_statement(Node *node, const Index *depth)
+{
+	Query *q = (Query *) node;
+
+	if (node == NULL)
+		return false;
+	if (IsA(node, Query))
+		return q->hasRecursive ||
+			   query_tree_walker(q, needs_its_statement, &(Index){*depth + 1}, 0);
+	return (IsA(node, Var) && ((Var *) node)->varlevelsup >= *depth) ||
+		   (IsA(node, Param) && ((Param *) node)->paramkind == PARAM_EXTERN) ||
+		   IsA(node, TableSampleClause) ||
+		   expression_tree_walker(node, needs_its_statement, (void *) depth);
+}
+
+static bool
+stands_alone(Node *subquery)
+{
+	return !needs_its_statement(subquery, &(Index){0}) && !contain_volatile_functions(subquery);
+}
+
+static bool
+varies(Node *node, void *context)
+{
+	const SubLink *link = (const SubLink *) node;
+
+	switch (node == NULL ? T_Const : nodeTag(node))
+	{
+		case T_Const:
+		case T_SQLValueFunction: return false;
+		case T_SubLink:
+			return (link->subLinkType != EXPR_SUBLINK && link->subLinkType != ARRAY_SUBLINK &&
+					link->subLinkType != EXISTS_SUBLINK) ||
+				   !stands_alone(link->subselect);
+		case T_List:
+		case T_NamedArgExpr:
+		case T_FuncExpr:
+		case T_OpExpr:
+		case T_DistinctExpr:
+		case T_NullIfExpr:
+		case T_ScalarArrayOpExpr:
+		case T_BoolExpr:
+		case T_NullTest:
+		case T_BooleanTest:
+		case T_CaseExpr:
+		case T_CoalesceExpr:
+		case T_MinMaxExpr:
+		case T_ArrayExpr:
+		case T_FieldSelect:
+		case T_RelabelType:
+		case T_CoerceViaIO:
+		case T_CoerceToDomain:
+		case T_CollateExpr: return expression_tree_walker(node, varies, NULL);
+		default: return true;
+	}
+}
+
+static bool
+is_expression(const Node *node)
+{
+	return !IsA(node, List) && !IsA(node, NamedArgExpr) && !IsA(node, CaseWhen) &&
+		   !IsA(node, TargetEntry) && !IsA(node, FromExpr) && !IsA(node, JoinExpr);
+}
+
+static bool
+is_fixed(Node *node)
+{
+	return is_expression(node) && !varies(node, NULL) && !expression_returns_set(node) &&
+		   !contain_volatile_functions(node) && !type_is_rowtype(exprType(node));
+}
+
+/* A subtotal has NULL for its key, so an expression over a fixed key is not fixed. */
+static bool
+has_fixed_set_key(const Query *q)
+{
+	bifang_foreach_node (SortGroupClause, key, q->groupingSets != NIL ? q->groupClause : NIL)
+		if (!contain_vars_of_level(get_sortgroupclause_expr(key, q->targetList), 0))
+			return true;
+	return false;
+}
+
+/* ---- where a constant gains ---- */
+
+static bool
+is_comparison(const Node *node)
+{
+	const Oid estimator = IsA(node, OpExpr) ? get_oprrest(((const OpExpr *) node)->opno)
+						  : IsA(node, ScalarArrayOpExpr)
+							  ? get_oprrest(((const ScalarArrayOpExpr *) node)->opno)
+							  : InvalidOid;
+
+	return estimator == F_EQSEL || estimator == F_SCALARLTSEL || estimator == F_SCALARLESEL ||
+		   estimator == F_SCALARGTSEL || estimator == F_SCALARGESEL;
+}
+
+static bool
+is_column(Node *node, void *context)
+{
+	return IsA(strip_implicit_coercions(node), Var);
+}
+
+static bool
+has_row_value(Node *node, void *context)
+{
+	return node != NULL && !IsA(node, Aggref) &&
+		   (IsA(node, Var) || expression_tree_walker(node, has_row_value, NULL));
+}
+
+/* Is the value an argument of something that is computed for each row? The scan itself runs a
+ * subquery that a condition compares a column with. */
+static bool
+is_row_argument(const Place *at)
+{
+	if (at->parent == NULL || (at->is_condition && is_comparison(at->parent) &&
+							   expression_tree_walker(at->parent, is_column, NULL)))
+		return false;
+	return IsA(at->parent, Aggref) || has_row_value(at->parent, NULL);
+}
+
+/* The planner, the scan and the aggregate cache all compute the time in ts > now() - '1 day'. */
+static bool
+is_plain_time(Node *value, const Place *at)
+{
+	return TypeCategory(exprType(value)) == TYPCATEGORY_DATETIME && bifang_is_built_in(value) &&
+		   !checkExprHasSubLink(value) && (at->parent == NULL || is_comparison(at->parent));
+}
+
+/* As in WITH bounds AS (SELECT min(x), max(x) FROM t). */
+static bool
+is_one_row_of_aggregates(Query *q)
+{
+	return q->hasAggs && !q->hasSubLinks && !q->hasTargetSRFs && q->groupClause == NIL &&
+		   q->groupingSets == NIL;
+}
+
+/* A subquery over large tables runs early only where that gains. It must not repeat the work of a
+ * CTE that has other readers, so such a CTE becomes constants first, if it is a single row. */
+static bool
+may_run_early(const BifangSources *sources, const Place *at)
+{
+	const bool is_small = bifang_sources_are_small(sources);
+	Query *shared = NULL;
+
+	if (!is_small && !is_row_argument(at))
+		return false;
+	bifang_foreach (const CommonTableExpr, cte, sources->ctes)
+	{
+		if (cte->cterecursive || !stands_alone(cte->ctequery))
+			return false;
+		if (cte->cterefcount > 1 && !is_small)
+			shared = (Query *) cte->ctequery;
+	}
+	return shared == NULL ||
+		   (list_length(sources->ctes) == 1 && is_one_row_of_aggregates(shared) &&
+			(at->pass->binding == NULL || bifang_evaluate_row(at->pass->binding, shared)));
+}
+
+/* ---- replacing ---- */
+
+static const Const *
+result_of(Node *value, const List *ctes, const Place *at)
+{
+	Known *added;
+
+	bifang_foreach (const Known, known, at->pass->known)
+		if (equal(known->value, value) && list_difference_ptr(ctes, known->ctes) == NIL)
+			return known->result;
+	added = palloc(sizeof *added);
+	*added =
+		(Known){value, ctes, bifang_evaluate(at->pass->binding, (Expr *) value, at->scope, ctes)};
+	at->pass->known = lappend(at->pass->known, added);
+	return added->result;
+}
+
+static Node *
+replace_fixed(Node *value, const Place *at)
+{
+	const Const *result;
+	BifangSources sources;
+
+	if (!checkExprHasSubLink(value) && !contain_mutable_functions(value))
+		return value;
+	sources = bifang_sources_of_expression(value, at->scope);
+	if ((at->is_output && at->parent == NULL) || !may_run_early(&sources, at))
+		return expression_tree_mutator(value, replace, (void *) at);
+	result = at->pass->binding != NULL ? result_of(value, sources.ctes, at) : NULL;
+	if (at->pass->binding == NULL || result != NULL)
+		at->pass->is_worth_a_plan |= !is_plain_time(value, at);
+	return result != NULL ? copyObjectImpl(result) : value;
+}
+
+/* The planner puts the body of a simple SQL function in the place of its call. */
+static bool
+may_hide_values(const Node *node)
+{
+	const Oid function = IsA(node, FuncExpr) ? ((const FuncExpr *) node)->funcid : InvalidOid;
+
+	return function >= FirstNormalObjectId && func_volatile(function) == PROVOLATILE_STABLE &&
+		   GetSysCacheOid1(PROCOID, Anum_pg_proc_prolang, ObjectIdGetDatum(function)) ==
+			   SQLlanguageId;
+}
+
+static Node *
+replace_in_function(Node *call, const Place *at)
+{
+	Place within = *at;
+
+	at->pass->is_worth_a_plan |= at->pass->binding == NULL;
+	if (at->pass->binding == NULL || expression_returns_set(call) || checkExprHasSubLink(call))
+		return call;
+	within.inlined_depth = INLINED_DEPTH_MAX;
+	return replace(eval_const_expressions(NULL, call), &within);
+}
+
+static bool
+inline_functions_in_from(const Query *q)
+{
+	PlannerGlobal glob = {.type = T_PlannerGlobal};
+	PlannerInfo root = {.type = T_PlannerInfo, .glob = &glob};
+	bool has_inlined = false;
+
+	bifang_foreach_node (RangeTblEntry, rte, q->rtable)
+	{
+		RangeTblFunction *f = rte->rtekind == RTE_FUNCTION ? linitial(rte->functions) : NULL;
+
+		if (f == NULL || !may_hide_values(f->funcexpr) || checkExprHasSubLink(f->funcexpr))
+			continue;
+		f->funcexpr = eval_const_expressions(NULL, f->funcexpr);
+		rte->subquery = bifang_inline_function_entry(&root, rte);
+		if (rte->subquery == NULL)
+			continue;
+		rte->rtekind = RTE_SUBQUERY;
+		rte->functions = NIL;
+		has_inlined = true;
+	}
+	return has_inlined;
+}
+
+static Node *
+replace_in_query(Query *q, const Place *at)
+{
+	const BifangScope scope = {q, at->scope};
+	Place within = {at->pass, &scope, .in_from = true, .inlined_depth = at->inlined_depth};
+	List *targets = q->targetList;
+
+	if (has_fixed_set_key(q))
+		return (Node *) q;
+	if (at->pass->binding != NULL && within.inlined_depth < INLINED_DEPTH_MAX)
+		within.inlined_depth += inline_functions_in_from(q);
+	q->targetList = NIL;
+	(void) query_tree_mutator(q, replace, &within, QTW_DONT_COPY_QUERY);
+	within.is_output = !at->in_from;
+	q->targetList = (List *) replace((Node *) targets, &within);
+	return (Node *) q;
+}
+
+static Node *
+replace(Node *node, const Place *at)
+{
+	Place below = *at;
+
+	if (node == NULL || IsA(node, Const) || IsA(node, Var))
+		return node;
+	CHECK_FOR_INTERRUPTS();
+	if (IsA(node, Query))
+		return replace_in_query((Query *) node, at);
+	below.in_from &= !IsA(node, SubLink);
+	if (is_fixed(node))
+		return replace_fixed(node, &below);
+	if (IsA(node, FromExpr))
+		below.is_condition = true;
+	else if (is_expression(node) && !(is_andclause(node) && at->parent == NULL))
+	{
+		below.is_condition &= at->parent == NULL;
+		below.parent = node;
+	}
+	node = expression_tree_mutator(node, replace, &below);
+	return may_hide_values(node) && at->inlined_depth < INLINED_DEPTH_MAX
+			   ? replace_in_function(node, at)
+			   : node;
+}
+
+bool
+bifang_bind_values(Query *q, BifangBinding *b)
+{
+	Pass pass = {b};
+
+	if (!unsettles_values((Node *) q, NULL))
+		(void) replace((Node *) q, &(Place){&pass});
+	return pass.is_worth_a_plan;
+}
+
+bool
+bifang_has_open_values(Query *q)
+{
+	return bifang_bind_values(q, NULL);
+}
