@@ -86,7 +86,7 @@ build_server() {
 	unset MAKEFLAGS MAKELEVEL MFLAGS
 	{
 		"$source/configure" --prefix="$prefix" --enable-cassert --with-icu --with-libxml --without-readline CFLAGS='-Og -g1' || exit 1
-		for part in . contrib/{citext,hstore,postgres_fdw,spi}; do
+		for part in . contrib/{auto_explain,citext,hstore,postgres_fdw,spi}; do
 			make -s -j"${JOBS:-2}" -C "$part" install || exit 1
 		done
 	} >"$prefix/build.log" 2>&1
