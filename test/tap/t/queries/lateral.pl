@@ -6,6 +6,7 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 use Lateral qw(lateral_query lateral_change);
+use Ways 'ask_in_all_ways';
 
 my $node = new_lake('lateral', jit => 'off', fsync => 'off', log_statement => 'none', max_parallel_workers_per_gather => 0, timezone => 'UTC',
 	shared_preload_libraries => 'bifang_fdw', 'bifang.worker' => 'off', 'bifang.thread_rows_min' => 500, statement_timeout => '10min',
@@ -95,6 +96,8 @@ my @random = map { lateral_query() } 1 .. $ENV{QUERIES} // 400;
 agree('random subqueries give the rows of their twins', 'in_any_order', @random);
 is(sql("SELECT query || plan FROM @{[ list(@random) ]}, plan(query) WHERE plan ~ 'Scan on candidates'"), q{}, 'no top join is left to the executor');
 cmp_ok(sql("SELECT avg((plan(query) ~ 'Vector Top Join')::int) FROM @{[ list(@random) ]}"), '>', 0.8, 'most of them run as top joins');
+ask_in_all_ways($node, queries => \@random, sample => 25,
+	settings => 'SET search_path = l, public;', twin => 'SET search_path = h, public;', replanned => 0.05);
 
 my @changes = map { lateral_change() } 1 .. ($ENV{QUERIES} // 400) / 4;
 
