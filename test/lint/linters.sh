@@ -19,7 +19,7 @@ tidy() {
 	local flags=(-x c -std=gnu11 -D_GNU_SOURCE -Isrc -Itest -Wno-unused-function) checks=()
 
 	case $1 in
-		src/pg/*)
+		src/pg/* | test/tap/calls.c)
 			flags+=(-isystem "$server_headers" -isystem "$client_headers")
 			flags+=(-DUSE_ASSERT_CHECKING -include postgres.h)
 			;;
