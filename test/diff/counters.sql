@@ -56,6 +56,12 @@ CREATE FUNCTION cnt.must(ok boolean, mode text, query text, expected text, got t
 	SELECT diff.must(ok, 'counters: ' || mode, query, expected, got)
 $$;
 
+CREATE FUNCTION cnt.differing(counters jsonb, others jsonb) RETURNS text LANGUAGE sql AS $$
+	SELECT string_agg(key || '=' || value::text, ', ') FROM jsonb_each(counters) WHERE value IS DISTINCT FROM others -> key
+$$;
+
+CREATE FUNCTION cnt.stable(x anyelement) RETURNS anyelement LANGUAGE plpgsql STABLE PARALLEL SAFE COST 1 AS 'BEGIN RETURN x; END';
+
 -- A prepared statement in its generic plan, after all those custom ones, counts what the plain one counted.
 CREATE FUNCTION cnt.prepared(t text, statement text, types text, arguments text, expected jsonb, often boolean) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
@@ -77,7 +83,16 @@ BEGIN
 	-- Of `v = 1 AND v = 2` the server has made a condition without columns. Which dictionary is asked first depends on
 	-- what the server thinks that a condition costs.
 	PERFORM cnt.must(got - ignored = expected - ignored OR got IS NULL, CASE WHEN often THEN 'seventh execution' ELSE 'generic plan' END,
-		statement || ' -- ' || arguments, expected::text, got::text);
+		statement || ' -- ' || arguments, cnt.differing(expected, got), cnt.differing(got, expected));
+END$$;
+
+-- The same holds if each value comes from a stable function or from a subquery. coalesce() keeps ANY from taking the subquery for a list.
+-- Under OR, the executor may never come to such a value, so a scan does not compute it in advance.
+CREATE FUNCTION cnt.without_constants(t text, statement text, types text, arguments text, expected jsonb, often boolean) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+	PERFORM cnt.prepared(t, statement, types, arguments, expected, often);
+	PERFORM cnt.prepared(t, regexp_replace(statement, '\$\d+', form, 'g'), types, arguments, expected, false)
+		FROM unnest(ARRAY['cnt.stable(\&)', 'coalesce((SELECT \&))']) form WHERE statement !~ ' OR |NOT \(.* AND ';
 END$$;
 
 -- Files of a lake table. `bounds`, `part`, `either`: conditions over its units.
@@ -106,7 +121,7 @@ BEGIN
 		OR k + cnt.get(c, 'Files Pruned by partition') + cnt.get(c, 'Files Pruned by bounds') + cnt.get(c, 'Units Pruned') = units.n)
 		AND cnt.get(c, 'I/O files') = k, 'all levels', query, said, c::text);
 	IF generic IS NOT NULL THEN
-		PERFORM cnt.prepared(t, format('SELECT id FROM %s t WHERE %s', t, generic), types, arguments, c, often);
+		PERFORM cnt.without_constants(t, format('SELECT id FROM %s t WHERE %s', t, generic), types, arguments, c, often);
 	END IF;
 	PERFORM cnt.only('partition_pruning');
 	c := cnt.explain(query);
@@ -192,7 +207,7 @@ BEGIN
 		AND cnt.get(c, 'Row Groups Pruned by statistics') BETWEEN groups.n - groups.bounds AND groups.n - matched.groups
 		AND cnt.get(c, 'Actual Rows') = matched.rows AND cnt.get(c, 'Rows Removed by Filter') = 0, 'all levels', query, said, c::text);
 	IF generic IS NOT NULL THEN
-		PERFORM cnt.prepared(t, format('SELECT id FROM %s t WHERE %s', t, generic), types, arguments, c, often);
+		PERFORM cnt.without_constants(t, format('SELECT id FROM %s t WHERE %s', t, generic), types, arguments, c, often);
 	END IF;
 	FOREACH level IN ARRAY '{row_group_pruning,page_pruning,bloom_pruning,dictionary_pruning,late_materialization,none}'::text[] LOOP
 		PERFORM cnt.only(level);

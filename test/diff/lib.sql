@@ -17,12 +17,26 @@ INSERT INTO diff.modes SELECT 'off', array_agg(name || '=off'), true FROM pg_set
 INSERT INTO diff.modes SELECT 'without ' || substr(name, 15), ARRAY[name || '=off'], false FROM pg_settings
 	WHERE name LIKE 'bifang.enable\_%' AND vartype = 'bool';
 INSERT INTO diff.modes VALUES ('parallel', '{min_parallel_table_scan_size=0,parallel_setup_cost=0,parallel_tuple_cost=0,max_parallel_workers_per_gather=2}', false);
+INSERT INTO diff.modes VALUES ('cursor', '{}', false);
 -- SQLSTATEs say more than texts here: messages name files.
 CREATE FUNCTION diff.run(query text) RETURNS text LANGUAGE plpgsql AS $$
 DECLARE
 	r text;
 BEGIN
 	EXECUTE query INTO r;
+	RETURN r;
+EXCEPTION WHEN OTHERS THEN
+	RETURN 'ERROR ' || SQLSTATE || ' ' || SQLERRM;
+END$$;
+
+-- The same through a cursor that is declared as drivers do, without NO SCROLL.
+CREATE FUNCTION diff.run_in_cursor(query text) RETURNS text LANGUAGE plpgsql AS $$
+DECLARE
+	r text;
+BEGIN
+	EXECUTE 'DECLARE diff_cursor CURSOR FOR ' || query;
+	EXECUTE 'FETCH diff_cursor' INTO r;
+	EXECUTE 'CLOSE diff_cursor';
 	RETURN r;
 EXCEPTION WHEN OTHERS THEN
 	RETURN 'ERROR ' || SQLSTATE || ' ' || SQLERRM;
@@ -105,7 +119,8 @@ BEGIN
 		PERFORM set_config(split_part(s, '=', 1), r.reset_val, true) FROM diff.modes d, unnest(d.settings) s
 			JOIN pg_settings r ON r.name = split_part(s, '=', 1);
 		PERFORM diff.set_mode(m.settings);
-		got := CASE WHEN types IS NULL THEN diff.run(replace(query, '%T', t)) ELSE diff.execute(replace(query, '%T', t), types, arguments) END;
+		got := CASE WHEN types IS NOT NULL THEN diff.execute(replace(query, '%T', t), types, arguments)
+			WHEN m.name = 'cursor' THEN diff.run_in_cursor(replace(query, '%T', t)) ELSE diff.run(replace(query, '%T', t)) END;
 		IF got IS DISTINCT FROM expected THEN
 			INSERT INTO diff.failed VALUES (m.name || extra::text,
 				CASE WHEN types IS NULL THEN '' ELSE format('PREPARE (%s): ', types) END || replace(query, '%T', t), expected, got);
