@@ -16,12 +16,14 @@ bench-store: stage ## Round trips, bytes, times and memory on a store with laten
 	@test/bench/store.sh $(PARTS)
 
 BENCH_KAFKA = test/interop/kafka_cluster.sh test/bench/kafka_cluster.pl
+BENCH_WAYS = ASKED=1 bash -o pipefail -c "test/bench/bi.sh $(ARGS) | tee build/bench/bi_ways.txt"
 
 .PHONY: bench
 bench: stage parquet-write ## Scans of Parquet, of all logs, TPC-H, against peers and heap tables; writing
 	@mkdir -p build/bench; rc=0; for b in scans tiers copy_in log_compression kafka_dir remote parquet_write optimize tpc models; do \
 		bash -o pipefail -c "test/bench/$$b.sh | tee build/bench/$$b.txt" || rc=1; done; \
 		bash -o pipefail -c "test/bench/bi.sh --storage duckdb,arrow,lake | tee build/bench/bi.txt" || rc=1; \
+		$(BENCH_WAYS) || rc=1; \
 		$(BENCH_KAFKA) && exit $$rc
 
 .PHONY: bench-kernels
@@ -30,8 +32,8 @@ bench-kernels: $(BUILD)/core/kernels ## GB/s of each kernel at each level of thi
 	@$<
 
 .PHONY: bench-docs
-bench-docs: ## What make bench measured last, into docs/benchmarks.md and its chart
-	@test/bench/report.py build/bench docs/benchmarks.md
+bench-docs: ## What make bench measured last, into docs/benchmarks.md and its chart (TABLES=bi_ways)
+	@test/bench/report.py build/bench docs/benchmarks.md $(TABLES)
 
 .PHONY: bench-bi
 bench-bi: stage ## Web analytics, TPC-H, TPC-DS and analysts' queries beside DuckDB and ClickHouse (ARGS=--help)
@@ -40,6 +42,10 @@ bench-bi: stage ## Web analytics, TPC-H, TPC-DS and analysts' queries beside Duc
 .PHONY: bench-bi-growth
 bench-bi-growth: stage ## Time and memory of the same queries on ten times the rows; fails above 1.2 times DuckDB's growth
 	@mkdir -p build/bench; GROWTH=1 bash -o pipefail -c "test/bench/bi.sh $(ARGS) | tee build/bench/bi_growth.txt"
+
+.PHONY: bench-bi-ways
+bench-bi-ways: stage ## Cursors, prepared statements and sorted views; fails above 1.2 times the typed queries' time (ARGS=--help)
+	@mkdir -p build/bench; $(BENCH_WAYS)
 
 .PHONY: bench-load
 bench-load: stage ## A direct load beside DuckDB's COPY, and its WAL (ROWS=5000000)

@@ -5,6 +5,7 @@
 #
 #   KEEP=1   leaves the server running, and uses it and its tables again the next time
 #   GROWTH=1 runs bi_growth.py instead, on ten times the rows, which need 15 GB of disk and 16 GB of memory to make
+#   ASKED=1  runs bi_ways.py instead, which compares cursors, prepared statements and sorted views with typed queries
 . "$(dirname "$0")/../lib.sh"
 cd "$ROOT" || exit 2
 
@@ -24,4 +25,4 @@ elif ! test/tools/server.sh status bi >/dev/null; then
 	test/tools/server.sh start bi jit=on || exit 1
 fi
 eval "$(test/tools/server.sh env bi)"
-$venv/bin/python -B "test/bench/bi${GROWTH:+_growth}.py" "$(test/tools/server.sh path bi)" "$@"
+$venv/bin/python -B "test/bench/bi${GROWTH:+_growth}${ASKED:+_ways}.py" "$(test/tools/server.sh path bi)" "$@"

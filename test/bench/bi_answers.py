@@ -44,12 +44,12 @@ def same_value(a: Any, b: Any) -> bool:
     return bool(plain(a) == plain(b))
 
 
-def first_difference(ours: list[Row], theirs: list[Row]) -> str:
+def first_difference(ours: list[Row], theirs: list[Row], peer: str = "DuckDB") -> str:
     if len(ours) != len(theirs):
-        return f"{len(ours)} rows, DuckDB has {len(theirs)}"
+        return f"{len(ours)} rows, {peer} has {len(theirs)}"
     for a, b in zip(ours, theirs, strict=True):
         if len(a) != len(b) or not all(map(same_value, a, b)):
-            return f"({', '.join(map(str, a))}), DuckDB has ({', '.join(map(str, b))})"
+            return f"({', '.join(map(str, a))}), {peer} has ({', '.join(map(str, b))})"
     return ""
 
 

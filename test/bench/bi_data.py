@@ -179,14 +179,14 @@ def connect() -> duckdb.DuckDBPyConnection:
     return duckdb.connect(config={"autoinstall_known_extensions": False})
 
 
-def tpc_directory(dataset: str, scale: int) -> Path:
+def tpc_directory(dataset: str, scale: float) -> Path:
     directory = BUILD / f"{dataset}-{scale}"
     if not (directory / "answers.json").exists():
         subprocess.run([sys.executable, Path(__file__).with_name("tpc_data.py"), dataset, str(scale), directory], check=True)
     return directory
 
 
-def duckdb_files(dataset: str, scale: int) -> list[Path]:
+def duckdb_files(dataset: str, scale: float) -> list[Path]:
     if dataset not in TABLES:
         return sorted(tpc_directory(dataset, scale).glob("*.parquet"))
     directory = BUILD / ("bi" if scale == 1 else f"bi-{scale}")
@@ -194,7 +194,7 @@ def duckdb_files(dataset: str, scale: int) -> list[Path]:
     paths = [directory / f"{name}.parquet" for name in TABLES[dataset]]
     for path in paths:
         if not path.exists():
-            query = TABLES[dataset][path.stem].format(rows=ROWS * scale)
+            query = TABLES[dataset][path.stem].format(rows=round(ROWS * scale))
             connect().execute(f"{MACROS} COPY ({query}) TO '{path}.new' (FORMAT parquet, COMPRESSION zstd)")
             Path(f"{path}.new").rename(path)
     return paths
@@ -210,7 +210,7 @@ def rewrite_with_pyarrow(source: Path, target: Path) -> None:
             writer.write_batch(batch)
 
 
-def arrow_files(dataset: str, scale: int) -> list[Path]:
+def arrow_files(dataset: str, scale: float) -> list[Path]:
     directory = BUILD / f"{dataset}-{scale}-arrow"
     if not directory.exists():
         new = Path(f"{directory}.new")

@@ -31,10 +31,10 @@ class Schema:
 
     dataset: str
     storage: str
-    scale: int = 1
+    scale: float = 1
 
     def __str__(self) -> str:
-        return "_".join(str(part) for part in (self.dataset, self.storage, self.scale) if part not in ("duckdb", 1))
+        return "_".join(str(part).replace(".", "_") for part in (self.dataset, self.storage, self.scale) if part not in ("duckdb", 1))
 
 
 def connect(database: str, options: str = "") -> Connection:

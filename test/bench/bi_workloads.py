@@ -1,4 +1,4 @@
-"""The workloads of bi.py and bi_growth.py, and the options that choose among them."""
+"""The workloads of bi.py, bi_growth.py and bi_ways.py, and the options that choose among them."""
 
 import argparse
 import json
@@ -53,15 +53,15 @@ class Choice:
     queries: dict[int, str]
     peer_queries: dict[int, str]  # the same queries, as the peers get them
 
-    def schemas(self, scale: int = 1) -> list[Schema]:
+    def schemas(self, scale: float = 1) -> list[Schema]:
         return [Schema(dataset, self.storage, scale) for dataset in self.workload.datasets]
 
-    def search_path(self, database: Database, scale: int = 1, overlay: bool = True) -> str:
+    def search_path(self, database: Database, scale: float = 1, overlay: bool = True) -> str:
         """Makes the schemas that are missing."""
         first = [Schema(self.workload.datasets[0], self.workload.overlay, scale)] if overlay and self.workload.overlay else []
         return ",".join(str(database.prepare(schema)) for schema in first + self.schemas(scale))
 
-    def files(self, database: Database, scale: int = 1) -> dict[str, list[str]]:
+    def files(self, database: Database, scale: float = 1) -> dict[str, list[str]]:
         return {table: paths for schema in self.schemas(scale) for table, paths in database.files(database.prepare(schema)).items()}
 
 

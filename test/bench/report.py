@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
 """Writes what make bench has measured into the tables of a page of the manual, and draws the page's chart from its table of scans.
 
-    report.py DIRECTORY PAGE
+    report.py DIRECTORY PAGE [NAME ...]
 
 Between <!-- measured NAME --> and <!-- /measured --> comes a table that NAME.sh has printed; TABLES says which.
+With names, only those tables are written.
 """
 import json
 import pathlib
@@ -16,6 +17,7 @@ TABLES = {
     "scans": ("scans", 0, None),
     "bi": ("bi", -1, ["Workload", "Against", "Mean, worst"]),
     "bi_growth": ("bi_growth", -1, ["Workload", None, "Growth: mean, worst", "Relative to DuckDB's", "MB before", "MB after"]),
+    "bi_ways": ("bi_ways", -1, ["Workload", "Aggregate cache", "Typed, ms", "Cursor", "Prepared", "Sorted view"]),
     "tiers": ("tiers", 0, ["Query", "Heap", "Live", "Offload", "Offload, zstd", "Parquet"]),
     "key_column": ("tiers", -1, ["Tier", "Look-up", "Scan", None]),
     "copy_in": ("copy_in", 0, ["Rows", "Heap", "`wal`", "`files`"]),
@@ -51,8 +53,10 @@ def markdown(rows, head):
     return lines[0] + "|---" + "|--:" * (len(rows[0]) - 1) + "|\n" + "".join(lines[1:])
 
 
-def fill(text, directory):
+def fill(text, directory, names):
     def block(m):
+        if m[2] not in names:
+            return m[0]
         benchmark, which, head = TABLES[m[2]]
         tables = tables_in(printed_by(directory, benchmark))
         if not tables:
@@ -88,8 +92,11 @@ def chart(text):
 
 
 def main():
-    directory, page = map(pathlib.Path, sys.argv[1:])
-    text = fill(page.read_text(), directory)
+    directory, page = map(pathlib.Path, sys.argv[1:3])
+    names = sys.argv[3:] or TABLES
+    if not set(names) <= set(TABLES):
+        sys.exit(f"the tables are {', '.join(TABLES)}")
+    text = fill(page.read_text(), directory, names)
     (page.parent / "images/speed.svg").write_text(chart(text))
     page.write_text(text)
 
