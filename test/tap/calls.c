@@ -5,16 +5,14 @@
  * functions and operators have the highest level that SET accepts, so this module goes one beyond
  * it. Each statement that auto_explain measures then reports the calls since the last report.
  */
-#include "postgres.h"
+#include <postgres.h>
 
-#include "executor/executor.h"
-#include "fmgr.h"
-#include "pgstat.h"
-#include "utils/fmgrtab.h"
+#include <executor/executor.h>
+#include <fmgr.h>
+#include <pgstat.h>
+#include <utils/fmgrtab.h>
 
 PG_MODULE_MAGIC;
-
-PGDLLEXPORT void _PG_init(void);
 
 static ExecutorEnd_hook_type next_end;
 
