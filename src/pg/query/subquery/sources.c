@@ -256,7 +256,8 @@ has_current_row(const BifangScope *scope)
 	BifangScope inner;
 
 	check_stack_depth();
-	if (q->hasAggs || q->hasWindowFuncs || q->groupClause != NIL || q->distinctClause != NIL)
+	if (q->hasAggs || q->hasWindowFuncs || q->groupClause != NIL || q->groupingSets != NIL ||
+		q->havingQual != NULL || q->distinctClause != NIL)
 		return false;
 	bifang_foreach (const RangeTblEntry, branch, q->setOperations != NULL ? q->rtable : NIL)
 		if (bifang_entry_scope(branch, scope, &inner) && has_current_row(&inner))

@@ -48,25 +48,48 @@ goes_back_on_vectors(const PlannedStmt *stmt)
 
 /* The Material stands in the cursor's own plan, so that EXPLAIN DECLARE shows it. */
 static PlannedStmt *
-plan_cursor(Query *q, const BifangPlanner *planner)
+with_way_back(PlannedStmt *stmt, int options, bool could_go_back)
 {
-	BifangPlanner typed = *planner;
-	bool scrolls = (planner->options & CURSOR_OPT_SCROLL) != 0;
-	bool has_joined = false;
-	PlannedStmt *stmt;
+	const bool scrolls =
+		(options & CURSOR_OPT_SCROLL) != 0 ||
+		((options & CURSOR_OPT_NO_SCROLL) == 0 && (could_go_back || may_go_back(stmt)));
 
-	typed.options &= ~(CURSOR_OPT_FAST_PLAN | CURSOR_OPT_SCROLL);
-	/* WHERE CURRENT OF cannot find its row below a join. */
-	stmt = bifang_query_may_be_updated(q)
-			   ? bifang_plan_with_nulls(planner, q)
-			   : bifang_plan_subqueries(copyObjectImpl(q), &typed, bifang_vectors_leave_candidates,
-										&has_joined);
-	/* A join that stands for a subquery must not take away the way back. */
-	if (!scrolls && (planner->options & CURSOR_OPT_NO_SCROLL) == 0)
-		scrolls =
-			may_go_back(stmt) || (has_joined && may_go_back(bifang_plan_with_nulls(planner, q)));
 	if (scrolls && !goes_back_on_vectors(stmt))
 		stmt->planTree = bifang_material_over(stmt->planTree);
+	return stmt;
+}
+
+/* WHERE CURRENT OF finds no row below a sort. */
+static bool
+ends_in_sort(const Plan *plan)
+{
+	if (IsA(plan, SubqueryScan))
+		return ends_in_sort(((const SubqueryScan *) plan)->subplan);
+	return IsA(plan, Sort) || IsA(plan, MergeAppend) ||
+		   (plan->lefttree != NULL && ends_in_sort(plan->lefttree));
+}
+
+/* The joins that stand for subqueries must take away neither the way back nor the current row, if
+ * the server's own plan has those. */
+static PlannedStmt *
+plan_cursor(Query *q, const BifangPlanner *planner)
+{
+	const bool may_be_updated = bifang_query_may_be_updated(q);
+	Query *copy = copyObjectImpl(q);
+	const int table = may_be_updated ? bifang_current_row_add_column(copy) : 0;
+	BifangPlanner typed = *planner;
+	bool has_joined;
+	PlannedStmt *stmt;
+	PlannedStmt *plain;
+
+	typed.options &= ~(CURSOR_OPT_SCROLL | (may_be_updated ? 0 : CURSOR_OPT_FAST_PLAN));
+	stmt = bifang_plan_subqueries(copy, &typed, bifang_vectors_leave_candidates, &has_joined);
+	plain = has_joined ? bifang_plan_with_nulls(planner, q) : stmt;
+	if (!has_joined || (may_be_updated && table == 0 && !ends_in_sort(plain->planTree)))
+		return with_way_back(plain, planner->options, false);
+	stmt = with_way_back(stmt, planner->options, may_go_back(plain));
+	if (table != 0)
+		stmt->planTree = bifang_current_row_over(stmt->planTree, table);
 	return stmt;
 }
 

@@ -52,6 +52,19 @@ extern int bifang_jit_flags(const PlannedStmt *stmt);
  */
 extern Plan *
 bifang_write_input(const BifangStatement *s, const ModifyTable *modify, List **defaults);
+
+/* ---- WHERE CURRENT OF above joins (current_row.c) ---- */
+
+/*
+ * Adds ctid as a hidden column to a query that bifang_query_may_be_updated accepts. Returns the
+ * table's number in the query, or 0 unless FROM is one plain heap table.
+ */
+extern int bifang_current_row_add_column(Query *q);
+/* Returns the node "Current Row" over the finished plan of such a query. */
+extern Plan *bifang_current_row_over(Plan *plan, int table);
+/* Returns where the statement has its topmost node other than that one. */
+extern Plan **bifang_top_of_plan(PlannedStmt *stmt);
+
 /* ---- the executor's node for a vectorized plan (custom_scan.c) ---- */
 
 /* Reads chunks until `rest` has a row. False: the rows have ended. */

@@ -300,14 +300,16 @@ rewrite(Plan *plan, BifangNodeDemands place)
 
 /* A CTE comes before the subplans that read it. Parallel workers get the safe ones as they are. */
 static void
-rewrite_statement(PlannedStmt *stmt)
+rewrite_statement(PlannedStmt *stmt, bool scrolls)
 {
 	BifangStatement *s = bifang_statement_new(stmt);
+	Plan **top = bifang_top_of_plan(stmt);
 
-	stmt->planTree =
-		rewrite(stmt->planTree,
-				(BifangNodeDemands){s, .ordered = true,
-									.spares_sorts = bifang_stored_order && !s->has_written_order});
+	*top = rewrite(
+		*top, (BifangNodeDemands){s, .ordered = true,
+								  .spares_sorts = bifang_stored_order && !s->has_written_order});
+	if (scrolls && !ExecSupportsBackwardScan(*top))
+		*top = bifang_material_over(*top);
 	for (int id = list_length(stmt->subplans); id > 0; id--)
 	{
 		Plan **plan = (Plan **) &lfirst(list_nth_cell(stmt->subplans, id - 1));
@@ -339,7 +341,9 @@ bifang_vectors_may_gain(const PlannedStmt *stmt)
 	if (!has_foreign_table)
 		return false;
 	bifang_foreach (Plan, plan, lcons(stmt->planTree, list_copy(stmt->subplans)))
-		if (plan != NULL && (plan->total_cost >= BIFANG_VECTOR_COST_MIN || IsA(plan, Limit)) &&
+		if (plan != NULL &&
+			(plan->total_cost >= BIFANG_VECTOR_COST_MIN || IsA(plan, Limit) ||
+			 IsA(plan, Material)) &&
 			bifang_plan_reads_ours(plan, stmt->subplans))
 			return true;
 	return false;
@@ -350,9 +354,7 @@ bifang_vectors_rewrite(const PlannedStmt *planned, int eflags)
 {
 	PlannedStmt *stmt = copyObjectImpl(planned);
 
-	rewrite_statement(stmt);
-	if ((eflags & EXEC_FLAG_BACKWARD) != 0 && !ExecSupportsBackwardScan(stmt->planTree))
-		stmt->planTree = bifang_material_over(stmt->planTree);
+	rewrite_statement(stmt, (eflags & EXEC_FLAG_BACKWARD) != 0);
 	if (stmt->jitFlags != PGJIT_NONE && bifang_spare_jit)
 		stmt->jitFlags = bifang_jit_flags(stmt);
 	return stmt;

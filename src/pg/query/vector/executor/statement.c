@@ -83,7 +83,7 @@ bifang_statement_new(PlannedStmt *stmt)
 
 	s->stmt = stmt;
 	s->dependences = bifang_dependences_new(stmt);
-	bifang_foreach (Plan, plan, lcons(stmt->planTree, list_copy(stmt->subplans)))
+	bifang_foreach (Plan, plan, lcons(*bifang_top_of_plan(stmt), list_copy(stmt->subplans)))
 	{
 		bifang_dependence_add(&s->whole, bifang_plan_dependence(s->dependences, plan));
 		survey(plan, bifang_vector_aggregates && only_reads, &found);
