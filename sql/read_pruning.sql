@@ -92,6 +92,7 @@ PREPARE guarded(text) AS SELECT count(*) FROM orders WHERE ($1 = '' OR order_id 
 PREPARE guarded_and(int) AS SELECT count(*) FROM orders WHERE order_id = 5 OR ($1 <> 0 AND order_id = 10 / $1);
 PREPARE guarded_by_column(int) AS SELECT count(*) FROM orders WHERE order_id >= 0 OR order_id = 10 / $1;
 SET plan_cache_mode = force_generic_plan;
+SET bifang.enable_run_constants = off;
 EXECUTE guarded('');
 EXECUTE guarded('77777');
 SELECT pruned('EXECUTE guarded(''77777'')');
@@ -99,6 +100,7 @@ EXECUTE guarded_and(0);
 EXECUTE guarded_and(2);
 EXECUTE guarded_by_column(0);
 SELECT failure('EXECUTE guarded(''x'')');
+RESET bifang.enable_run_constants;
 RESET plan_cache_mode;
 -- At each rescan.
 SET enable_hashjoin = off;

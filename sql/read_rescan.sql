@@ -72,8 +72,10 @@ CREATE FUNCTION here() RETURNS int LANGUAGE plpgsql STABLE PARALLEL SAFE AS $$
 BEGIN
 	RETURN CASE WHEN pg_backend_pid() = current_setting('rr.leader')::int THEN 0 ELSE 2147483647 END;
 END$$;
+SET bifang.enable_run_constants = off;
 SELECT failure('SELECT count(*) FROM own WHERE l > here()');
 
+RESET bifang.enable_run_constants;
 SELECT bifang.drop_table('rrw', 'rr', 'own', true);
 CALL sweep();
 DROP SCHEMA rr CASCADE;

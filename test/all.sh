@@ -160,7 +160,7 @@ tap() {
 
 # What depends most on the server's version: the planner, DDL and logical decoding. Arguments replace its TAP files.
 sql() {
-	local files=(dml/row_locks queries/{answers,repeats,vectors,joins,stacks,correlated,reruns} mirrors/{single,migrations,types,source,standby}
+	local files=(dml/row_locks queries/{answers,repeats,vectors,joins,stacks,correlated,reruns,run_constants,written_order} mirrors/{single,migrations,types,source,standby}
 		sql/new_sql upgrade/{compatibility,newer_extension} feeds/unenforced worker/{pool,monitoring,pool_faults} security/authors)
 	[ $# = 0 ] || files=("$@")
 	# The vector engine builds plan nodes, slots and Datums of its own.

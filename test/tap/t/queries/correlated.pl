@@ -93,7 +93,7 @@ for my $kind ('Aggregate', 'Join', 'Sort', 'Window', 'Unique', 'SetOp', 'Unnest'
 	cmp_ok(sql("SELECT count(*) FROM results WHERE plan ~ 'Vector $kind'"), '>=', min($n, 2000) / 100, "some plans have Vector $kind");
 }
 ask_in_all_ways($node, queries => [ split /;\n?/x, sql(q{SELECT query || ';' FROM results ORDER BY number}) ], sample => 20,
-	settings => "SET search_path = l, public; $settings[0]", twin => 'SET search_path = h, public;', replanned => 0.05);
+	settings => "SET search_path = l, public; $settings[0]", twin => 'SET search_path = h, public;');
 unlike(slurp_file($node->logfile), qr/WARNING:\ \ (?:detected\ write|problem\ in\ alloc)/x, 'a server that checks its memory finds no fault');
 $node->stop;
 done_testing();

@@ -149,7 +149,7 @@ for my $seen ((map { "Join Type: $_" } qw(Inner Left Semi Anti Right Full)), 'Ha
 	ok(scalar($output =~ qr/$seen/), "some plan shows $seen");    ## no critic (RequireExtendedFormatting)
 }
 ask_in_all_ways($node, queries => \@queries, sample => 10,
-	settings => 'SET search_path = l, public; SET enable_nestloop = off;', twin => 'SET search_path = h, public;', replanned => 0.05);
+	settings => 'SET search_path = l, public; SET enable_nestloop = off;', twin => 'SET search_path = h, public;');
 
 my $star = 'SELECT a.label, sum(price) FROM fact JOIN small a USING (k) GROUP BY 1';
 unlike(sql("SET bifang.vector_joins = off; SELECT plan('$star')"), qr/Vector\ Join/x, 'the joins can be switched off');

@@ -67,6 +67,6 @@ for my $settings ('RESET work_mem;', "$eager SET bifang.thread_rows_min = 0;", "
 }
 
 ask_in_all_ways($node, queries => [ grep { !/INSERT/x } map { $_->[0] } @pairs ], sample => 30, settings => "$lake $eager", twin => $heap,
-	sorted => qr/SELECT/x, replanned => 0.05);
+	sorted => qr/SELECT/x);
 $node->stop;
 done_testing();

@@ -86,5 +86,5 @@ for ([ 'Threads', 30 ], [ 'from footer', 2 ], [ '[Oo]ne by [Oo]ne', 10 ], [ 'by 
 cmp_ok(sql("SELECT count(*) FROM plans WHERE plan ~ 'Vector Aggregate'"), '>=', 120, 'many are aggregated on vectors');
 
 my @answered = split /\n/x, sql("SELECT replace(query, 'TABLE', 'mixed') FROM expected WHERE $no_error ORDER BY number");
-ask_in_all_ways($node, database => 'utf8', queries => \@answered, sample => 60, settings => "$eager SET TimeZone = 'Europe/Berlin';", twin => $off, replanned => 0.05);
+ask_in_all_ways($node, database => 'utf8', queries => \@answered, sample => 60, settings => "$eager SET TimeZone = 'Europe/Berlin';", twin => $off);
 done_testing();

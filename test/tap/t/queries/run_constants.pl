@@ -1,0 +1,106 @@
+# Parameters, stable functions and uncorrelated subqueries become constants for a run, and that changes neither a result nor who sees what.
+# ways.pl compares the work of whole dashboards.
+use strict;
+use warnings;
+use Test::More;
+use Lake;
+
+my $node = new_lake('run_constants', shared_preload_libraries => 'bifang_fdw', fsync => 'off', jit => 'off', timezone => 'UTC', 'bifang.worker' => 'off');
+
+sub output_of { my ($sql) = @_; my (undef, $out, $err) = $node->psql('postgres', "SET app.tz = 'Asia/Tokyo'; $sql"); return $out . $err =~ s/\A.*(?=ERROR)//rsx; }
+sub plan_of { my ($query, $before) = @_; return output_of(($before // q{}) . 'EXPLAIN (ANALYZE, VERBOSE, COSTS off, TIMING off) ' . $query =~ s/@/l/grx); }
+
+sub like_the_heap
+{
+	my ($sql, $name) = @_;
+	my $expected = output_of($sql =~ s/@/h/grx);
+
+	unlike($expected, qr/syntax|exist/x, 'the statement is valid') if $expected =~ /ERROR/x;
+	return is(output_of($sql =~ s/@/l/grx), $expected, $name // $sql);
+}
+
+$node->safe_psql('postgres', <<'SQL');
+CREATE TABLE h AS SELECT g AS id, g % 100 AS k, timestamptz '2026-01-01' + g * interval '1 min' AS ts FROM generate_series(1, 20000) g;
+CREATE FOREIGN TABLE l (id int, k int, ts timestamptz) SERVER lake OPTIONS (primary_key 'id');
+INSERT INTO l TABLE h; SELECT bifang.flush('l');
+CREATE TABLE prefs AS SELECT 'Asia/Tokyo' AS tz, 0 AS zero;
+CREATE FUNCTION zone() RETURNS text STABLE LANGUAGE plpgsql AS 'BEGIN RETURN (SELECT tz FROM prefs); END';
+CREATE FUNCTION local_day(timestamptz) RETURNS date STABLE RETURN ($1 AT TIME ZONE current_setting('app.tz'))::date;
+CREATE FUNCTION days_l() RETURNS TABLE (day date, n bigint) STABLE LANGUAGE sql AS 'SELECT local_day(ts), count(*) FROM l GROUP BY 1';
+CREATE FUNCTION days_h() RETURNS TABLE (day date, n bigint) STABLE LANGUAGE sql AS 'SELECT local_day(ts), count(*) FROM h GROUP BY 1';
+CREATE FUNCTION drawn(x float8 DEFAULT random()) RETURNS float8 STABLE LANGUAGE plpgsql AS 'BEGIN RETURN x; END';
+ANALYZE h, l, prefs;
+SQL
+
+# A query, and the constant that its plan has.
+my $by_day = 'SELECT (ts AT TIME ZONE %s)::date, count(*) FROM @ GROUP BY 1 ORDER BY 1';
+for my $case (
+	(map { [ sprintf($by_day, $_), 'Tokyo' ] } q{current_setting('app.tz')}, 'zone()', '(SELECT tz FROM prefs)'),
+	[ 'WITH p AS (TABLE prefs) SELECT * FROM p, (' . sprintf($by_day, '(SELECT tz FROM p)') . ') days', 'Tokyo' ],
+	[ 'SELECT (ts AT TIME ZONE tz)::date, count(*) FROM @, (SELECT zone() AS tz) p GROUP BY 1 ORDER BY 1', 'Tokyo' ],
+	[ 'SELECT local_day(ts), count(*) FROM @ GROUP BY 1 ORDER BY 1', 'Tokyo' ],
+	[ 'SELECT * FROM days_@() ORDER BY 1', 'Tokyo' ],
+	[ 'SELECT id / (SELECT max(id) / 8 FROM @), count(*) FROM @ GROUP BY 1 ORDER BY 1', '/ 2500' ],
+	[ 'WITH b AS (SELECT min(id), max(id) FROM @) SELECT width_bucket(id, (SELECT min FROM b), (SELECT max FROM b), 4), count(*) FROM @ GROUP BY 1 ORDER BY 1', q{'20000'} ])
+{
+	like_the_heap($case->[0]);
+	like(plan_of($case->[0]), qr/Group\ Key:.*\Q$case->[1]\E/x, "its plan has $case->[1]");
+}
+
+note('what must not become a constant');
+like_the_heap($_) for
+	'SELECT sum(CASE WHEN k < 0 THEN id + 1 / (SELECT zero FROM prefs) ELSE 1 END) FROM @',
+	'SELECT sum(CASE WHEN k < 0 THEN 1 / z ELSE 1 END) FROM @, (SELECT (SELECT zero FROM prefs) AS z) p',
+	'SELECT sum(CASE WHEN k < 0 THEN id + (SELECT id FROM @) ELSE 1 END) FROM @',
+	'SELECT sum(id + (SELECT id FROM @)) FROM @',
+	q{SELECT count(*) FROM @ WHERE k >= 0 OR id = current_setting('app.none')::int},
+	'SELECT count(DISTINCT k + drawn()) > 1000 FROM @',
+	q{SELECT count(DISTINCT set_config('app.tz', k::text, true) || current_setting('app.tz')), min(current_setting('app.tz') || k) FROM @},
+	q{SELECT coalesce(zone(), 'all'), count(*) FROM @ GROUP BY ROLLUP (zone()) ORDER BY 1},
+	'WITH r AS (SELECT random() AS x) SELECT bool_and(id * (SELECT x FROM r) = id * x) FROM @, r',
+	q{SELECT count(*) FROM @ t WHERE 'all'::text = 'all' OR EXISTS (SELECT FROM @ u WHERE u.id = t.k AND u.k = 'all'::text::int)};
+like_the_heap('BEGIN; PREPARE p AS ' . sprintf($by_day, 'zone()') . q{; EXECUTE p; UPDATE prefs SET tz = 'America/Lima'; EXECUTE p; ROLLBACK}, 'each run has its own values');
+like_the_heap('BEGIN; DECLARE c CURSOR FOR ' . sprintf($by_day, '(SELECT tz FROM prefs)') . q{; UPDATE prefs SET tz = 'America/Lima'; FETCH ALL c; ROLLBACK}, 'a cursor has its snapshot');
+
+note('EXPLAIN');
+my $generic = 'SET plan_cache_mode = force_generic_plan;';
+my $by_unit = "$generic PREPARE p AS SELECT date_trunc(\$1, ts), count(*) FROM l GROUP BY 1;";
+like(output_of("$by_unit EXPLAIN EXECUTE p('day')"), qr/date_trunc\('day'/x, 'a generic plan shows the values that it runs with');
+like(output_of("SET bifang.enable_run_constants = off; $by_unit EXPLAIN EXECUTE p('day')"), qr/date_trunc\(\$1/x, 'a setting switches that off');
+like(output_of("$generic PREPARE p AS SELECT k FROM l WHERE id = \$1 LIMIT \$2; EXPLAIN EXECUTE p(7, 1)"), qr/id\ =\ \$1/x, 'a look-up is not planned again');
+like(plan_of('SELECT count(*) FROM l WHERE ts > now()'), qr/now\(\)/x, 'nor is a comparison with the time');
+like(plan_of('SELECT sum(id / (SELECT sum(k) FROM l)) FROM l'), qr/Subquery\ Run\ First:.*Vector\ Aggregate.*actual/sx, 'a subquery that ran first shows its plan');
+like(output_of('EXPLAIN SELECT sum(id / (SELECT count(*) FROM h a, h b, h c)) FROM l'), qr/InitPlan/x, 'EXPLAIN alone runs no costly subquery');
+
+note('secrets');
+$node->safe_psql('postgres', <<'SQL');
+CREATE ROLE reader;
+CREATE SCHEMA private;
+CREATE TABLE salts AS SELECT 'pepper' AS salt;
+CREATE TABLE guarded AS TABLE salts;
+ALTER TABLE guarded ENABLE ROW LEVEL SECURITY;
+CREATE FUNCTION private.salt() RETURNS text STABLE SECURITY DEFINER LANGUAGE sql AS 'TABLE public.salts';
+CREATE VIEW salt_view AS TABLE salts;
+CREATE VIEW zones AS TABLE prefs;
+CREATE VIEW hashed AS SELECT md5(id || (TABLE salts)) AS a, md5(id || (TABLE guarded)) AS b, md5(id || private.salt()) AS c, md5(id || (TABLE salt_view)) AS d FROM l;
+GRANT SELECT ON hashed, guarded, zones, l TO reader;
+SQL
+for my $column (qw(a b c d))
+{
+	like(plan_of("SELECT min($column) FROM hashed"), qr/pepper/x, "the owner's plan has the salt of column $column");
+	unlike(plan_of("SELECT min($column) FROM hashed", 'SET ROLE reader;'), qr/pepper|ERROR/x, 'that of a reader does not');
+}
+like(plan_of(sprintf($by_day, '(SELECT tz FROM zones)'), 'SET ROLE reader;'), qr/Tokyo/x, 'a view that the role may read is no secret');
+like(output_of('SET ROLE reader; SELECT min(id || (TABLE salts)) FROM l'), qr/permission\ denied/x, 'a subquery needs its privileges');
+
+note('cursors');
+my $sorted = 'CURSOR FOR SELECT k, sum(id) FROM @ GROUP BY 1 ORDER BY 2 DESC';
+like_the_heap("BEGIN; DECLARE c $sorted; FETCH 5 c; FETCH BACKWARD 2 c; FETCH LAST c; FETCH FIRST c", 'a plain cursor over a sort can go back');
+like(plan_of("DECLARE c $sorted"), qr/\AMaterialize.*Vector\ Sort/sx, 'EXPLAIN shows its Material');
+unlike(plan_of("DECLARE c NO SCROLL $sorted"), qr/Materialize/x, 'which NO SCROLL spares');
+my $shops = 'BEGIN; CREATE TABLE shops AS SELECT g AS k, false AS seen FROM generate_series(0, 49) g; ANALYZE shops;';
+my $totals = 'DECLARE c CURSOR FOR SELECT k, (SELECT sum(id) FROM @ t WHERE t.k = s.k) FROM shops s';
+my $mark = 'UPDATE shops SET seen = true WHERE CURRENT OF c RETURNING k;';
+like(plan_of($totals, $shops), qr/Vector\ Join/x, 'the subquery of a cursor over a heap table becomes a join');
+like_the_heap("$shops $totals; FETCH 4 c; $mark $mark FETCH BACKWARD 2 c; $mark MOVE $_ c; $mark", "and WHERE CURRENT OF finds its row, but none after MOVE $_") for 'ALL', 'ABSOLUTE 0';
+done_testing();
