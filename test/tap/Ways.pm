@@ -2,7 +2,7 @@
 # Each way must give the rows of the typed query, with no more work. The counters come from auto_explain and calls.c, so they describe what ran.
 #   ALL_WAYS=1     asks all queries of a test, instead of a sample
 #   WAYS=cursor    asks only in the ways whose names match
-#   SHOWN=10       prints so many differences of each kind, also tolerated ones; PLANS=1 adds their plans
+#   SHOWN=10       prints so many differences of each kind; PLANS=1 adds their plans
 package Ways;
 
 use strict;
@@ -200,13 +200,13 @@ sub counters
 }
 
 # A plan may have fewer vector nodes, as long as the server's nodes do not take their work. The server's calls include those for
-# constants and catalogs, so only a growth with the rows counts.
+# constants, catalogs and a second planning, so only a growth with the rows counts.
 sub work_difference
 {
 	my (undef, $got, $expected) = @_;
 	my %got = counters($got->{plan});
 	my %typed = counters($expected->{plan});
-	my %most = (%typed, 'server calls' => 1.5 * $typed{'server calls'} + 500);
+	my %most = (%typed, 'server calls' => 2 * $typed{'server calls'} + 500);
 
 	return q{} if $got->{error} || !grep { $got{$_} > $most{$_} } 'server nodes', 'server calls', 'files', 'row groups', 'rows one by one';
 	return join(', ', map { "$_: $got{$_} (typed: $typed{$_})" } grep { $got{$_} != $typed{$_} } sort keys %typed)
@@ -230,11 +230,11 @@ sub difference
 	return;
 }
 
-sub at_most
+sub none_differ
 {
-	my ($allowed, $name, @differences) = @_;
+	my ($name, @differences) = @_;
 
-	return if ok(@differences <= $allowed, "$name (" . @differences . " differ, $allowed may)") && !$ENV{SHOWN};
+	is(scalar @differences, 0, $name);
 	diag($_) for head($ENV{SHOWN} // 2, sort { length $a <=> length $b } @differences);
 	return;
 }
@@ -245,7 +245,6 @@ sub at_most
 #   settings   statements that begin the session; the caches are off unless these turn them on
 #   twin       further statements, after which the same queries read heap tables or use no vectors
 #   sorted     matches the queries whose order has no ties; by default, those that end with a LIMIT
-#   replanned  the share of the queries that may do more work, since the planner estimates and simplifies less without constants
 #   warm_ups   how often each statement runs before it counts
 #   database   postgres by default
 sub ask_in_all_ways
@@ -270,8 +269,8 @@ sub ask_in_all_ways
 		run_trials($run, $o{warm_ups} // 0, 'results', @trials);
 		run_trials($run_twin, 0, 'twin', grep { $_->{results}[0]{error} || $_->{results}[-1]{error} } @trials);
 		cmp_ok(scalar(grep { !$_->{results}[0]{error} } @trials), '>', 0.7 * $n, "with $name, most of $n queries have an answer");
-		at_most(0, "with $name, they give the typed rows", map { difference($_, \&answer_difference) } @trials);
-		at_most($name =~ /cursor/x ? 0 : int($n * ($o{replanned} // 0)), "with $name, they do no more work", map { difference($_, \&work_difference) } @trials);
+		none_differ("with $name, they give the typed rows", map { difference($_, \&answer_difference) } @trials);
+		none_differ("with $name, they do no more work", map { difference($_, \&work_difference) } @trials);
 	}
 	return counters(join q{}, map { $_->{results}[0]{plan} } @queries);
 }

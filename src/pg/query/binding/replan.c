@@ -87,10 +87,11 @@ bifang_binding_prepare(Query *q, ParamListInfo params)
 static bool
 only_looks_up(const PlannedStmt *stmt)
 {
-	bifang_foreach (const Plan, plan, nodes_of(stmt))
-		if (plan->plan_rows > BIFANG_LOOK_UP_ROWS_MAX ||
-			(bifang_plan_is_our_scan(plan) &&
-			 !boolVal(list_nth(((const ForeignScan *) plan)->fdw_private, BIFANG_PLAN_LOOKS_UP))))
+	if (stmt->planTree->total_cost >= BIFANG_VECTOR_COST_MIN)
+		return false;
+	bifang_foreach (const ForeignScan, scan, nodes_of(stmt))
+		if (bifang_plan_is_our_scan(&scan->scan.plan) &&
+			!boolVal(list_nth(scan->fdw_private, BIFANG_PLAN_LOOKS_UP)))
 			return false;
 	return true;
 }

@@ -44,7 +44,7 @@ typedef struct Place
 	Node *parent;	   /* the nearest expression around it that is not fixed; may be NULL */
 	bool is_condition; /* `parent` is a whole condition of WHERE or ON, or is NULL in one */
 	bool in_from;	   /* the query is a source of rows for another */
-	bool is_output;	   /* it is in the select list of a query that is no such source */
+	bool is_output;	   /* it is a default of INSERT, or a result that is computed only once */
 	int inlined_depth;
 } Place;
 
@@ -327,7 +327,7 @@ replace_in_query(Query *q, const Place *at)
 		within.inlined_depth += inline_functions_in_from(q);
 	q->targetList = NIL;
 	(void) query_tree_mutator(q, replace, &within, QTW_DONT_COPY_QUERY);
-	within.is_output = !at->in_from;
+	within.is_output = !at->in_from && (q->commandType != CMD_SELECT || q->rtable == NIL);
 	q->targetList = (List *) replace((Node *) targets, &within);
 	return (Node *) q;
 }

@@ -39,19 +39,27 @@ relation_is_secret(const Query *q, const RangeTblEntry *rte)
 			check_enable_rls(rte->relid, InvalidOid, true) == RLS_ENABLED);
 }
 
-/* A role that may read a view may know its rows, wherever they come from. PostgreSQL 15 names the
- * view in the first entry of its query, and later versions in the entry that has the query. */
+/* A role that may read a view may know its rows, wherever they come from. PostgreSQL 15 has the
+ * view's privileges in the first entry of its query, and later versions in the entry itself. */
+static bool
+entry_is_secret(const Query *q, RangeTblEntry *rte)
+{
+	const RangeTblEntry *first = rte->subquery != NULL && rte->subquery->rtable != NIL
+									 ? linitial(rte->subquery->rtable)
+									 : NULL;
+
+	if (first != NULL && first->rtekind == RTE_RELATION && first->relkind == RELKIND_VIEW)
+		return relation_is_secret(rte->subquery, first);
+	return OidIsValid(rte->relid) ? relation_is_secret(q, rte)
+								  : range_table_entry_walker(rte, is_secret, NULL, 0);
+}
+
 static bool
 query_is_secret(Query *q)
 {
 	bifang_foreach_node (RangeTblEntry, rte, q->rtable)
-	{
-		if (rte->rtekind == RTE_RELATION && rte->relkind == RELKIND_VIEW)
-			return relation_is_secret(q, rte);
-		if (OidIsValid(rte->relid) ? relation_is_secret(q, rte)
-								   : range_table_entry_walker(rte, is_secret, NULL, 0))
+		if (entry_is_secret(q, rte))
 			return true;
-	}
 	return query_tree_walker(q, is_secret, NULL, QTW_IGNORE_RANGE_TABLE);
 }
 

@@ -40,6 +40,7 @@
 #include "pg/query/planner/top.h"
 #include "pg/query/planner/written_order.h"
 #include "pg/scan/read/worklist.h"
+#include "pg/server/dependence.h"
 #include "pg/server/lists.h"
 #include "pg/server/pins.h"
 #include "pg/server/settings.h"
@@ -58,6 +59,7 @@
 /* The rows that threads search for are no more than their queues hold. */
 #define SPARSE_ROWS_MAX 10000
 #define PATTERN_PART_MIN 0.05
+#define LOOK_UP_ROWS_MAX 100
 
 typedef struct RelInfo
 {
@@ -455,7 +457,8 @@ bifang_plan_scan(PlannerInfo *root, RelOptInfo *rel)
 
 /* ---- plan ---- */
 
-/* Only the estimate of an equality with a column holds for any value. */
+/* Only the estimate of an equality with a column holds for any value. A correlated subquery may run
+ * for any number of rows. */
 static bool
 looks_up(PlannerInfo *root, RelOptInfo *rel, const List *clauses)
 {
@@ -467,6 +470,7 @@ looks_up(PlannerInfo *root, RelOptInfo *rel, const List *clauses)
 		const OpExpr *op = (const OpExpr *) r->clause;
 
 		if (IsA(op, OpExpr) && get_oprrest(op->opno) == F_EQSEL &&
+			!bifang_has_parameter((Node *) op, PARAM_EXEC) &&
 			(IsA(bifang_strip_relabel(linitial(op->args)), Var) ||
 			 IsA(bifang_strip_relabel(llast(op->args)), Var)) &&
 			is_pushed(rel, r))
@@ -474,7 +478,7 @@ looks_up(PlannerInfo *root, RelOptInfo *rel, const List *clauses)
 	}
 	ask.rows =
 		rel->tuples * clauselist_selectivity(root, ask.pushed, (int) rel->relid, JOIN_INNER, NULL);
-	return ask.pushed != NIL && at_most_keys(rel, &ask) <= BIFANG_LOOK_UP_ROWS_MAX;
+	return ask.pushed != NIL && at_most_keys(rel, &ask) <= LOOK_UP_ROWS_MAX;
 }
 
 static const PlannerInfo *

@@ -8,8 +8,6 @@
 
 #include "nodes/pathnodes.h"
 
-#define BIFANG_LOOK_UP_ROWS_MAX 100
-
 /* ForeignScan.fdw_private is a List with these members, copyable and printable as plans must be.
  * ForeignScan.fdw_exprs holds the clauses that the scan uses, see pushdown.h. */
 typedef enum BifangPlanPrivate
@@ -22,7 +20,7 @@ typedef enum BifangPlanPrivate
 						  */
 	BIFANG_PLAN_SPARSE,	 /* Boolean: threads search the whole table for few rows */
 	BIFANG_PLAN_ORDER_BY, /* Boolean: the statement's result has a written order */
-	BIFANG_PLAN_LOOKS_UP, /* Boolean: equalities leave BIFANG_LOOK_UP_ROWS_MAX rows at most */
+	BIFANG_PLAN_LOOKS_UP, /* Boolean: equalities leave only a few rows */
 	/* Only the first scan of a plan has the next two; see ../binding/README.md. */
 	BIFANG_PLAN_QUERY,	   /* the unplanned Query and an Integer of planner options; or NIL */
 	BIFANG_PLAN_RUN_FIRST, /* Strings: the plans of the subqueries that became constants */

@@ -218,7 +218,7 @@ my @loops = (
 	"SELECT count(*), currval('ticks') FROM few o, LATERAL (SELECT nextval('ticks') FROM t WHERE k = o.k ORDER BY id LIMIT 2) r",
 	"SELECT r.id FROM few o, LATERAL ($newest LIMIT 1) r FOR UPDATE OF o",
 	'SELECT r.id FROM few o, LATERAL (SELECT DISTINCT j AS id FROM t WHERE k = o.k ORDER BY 1 LIMIT 2) r',
-	"SELECT r.id FROM (SELECT k, (SELECT max(ts) FROM few) ts FROM few) o, LATERAL (SELECT id FROM t WHERE k = o.k AND ts < o.ts ORDER BY ts DESC, id LIMIT 1) r",
+	"SELECT r.id FROM (SELECT k, (SELECT max(ts) FROM few WHERE random() >= 0) ts FROM few) o, LATERAL (SELECT id FROM t WHERE k = o.k AND ts < o.ts ORDER BY ts DESC, id LIMIT 1) r",
 	"SELECT z.id FROM (SELECT r.id FROM few o, LATERAL ($newest LIMIT 1) r) z JOIN h.t p ON p.id = z.id FOR UPDATE OF p",
 	"SELECT r.id FROM few o LEFT JOIN LATERAL ($newest LIMIT 1) r ON r.id > (SELECT count(*) FROM few p WHERE p.id < o.k * r.id)",
 	'SELECT r.* FROM few o, LATERAL (SELECT count(*) FROM t WHERE k = o.k HAVING count(*) > 38) r',

@@ -103,4 +103,7 @@ my $totals = 'DECLARE c CURSOR FOR SELECT k, (SELECT sum(id) FROM @ t WHERE t.k 
 my $mark = 'UPDATE shops SET seen = true WHERE CURRENT OF c RETURNING k;';
 like(plan_of($totals, $shops), qr/Vector\ Join/x, 'the subquery of a cursor over a heap table becomes a join');
 like_the_heap("$shops $totals; FETCH 4 c; $mark $mark FETCH BACKWARD 2 c; $mark MOVE $_ c; $mark", "and WHERE CURRENT OF finds its row, but none after MOVE $_") for 'ALL', 'ABSOLUTE 0';
+my $in_view = 'DECLARE c CURSOR FOR SELECT * FROM (SELECT k, (SELECT sum(id) FROM @ t WHERE t.k = s.k) FROM shops s OFFSET 2) v';
+like(plan_of($in_view, $shops), qr/Vector\ Join/x, 'so does the subquery in a view');
+like_the_heap("$shops $in_view; FETCH 4 c; $mark", 'whose current row is found too');
 done_testing();

@@ -11,6 +11,7 @@
 #include "catalog/pg_inherits.h"
 
 #include "pg/server/custom.h"
+#include "pg/server/lists.h"
 
 #define NODE_NAME "Current Row"
 #define COLUMN_NAME "current row"
@@ -63,34 +64,83 @@ create(CustomScan *plan)
 
 static const CustomScanMethods node_methods = {NODE_NAME, create};
 
-int
-bifang_current_row_add_column(Query *q)
+static bool
+has_whole_row(Node *node, void *context)
 {
-	const RangeTblRef *from = q->setOperations == NULL ? linitial(q->jointree->fromlist) : NULL;
-	const RangeTblEntry *rte = from != NULL ? rt_fetch(from->rtindex, q->rtable) : NULL;
-	Var *ctid;
-
-	if (rte == NULL || rte->relkind != RELKIND_RELATION || has_subclass(rte->relid) ||
-		q->rowMarks != NIL)
-		return 0;
-	ctid = makeVar(from->rtindex, SelfItemPointerAttributeNumber, TIDOID, -1, InvalidOid, 0);
-	q->targetList = lappend(
-		q->targetList, makeTargetEntry((Expr *) ctid, (AttrNumber) (list_length(q->targetList) + 1),
-									   pstrdup(COLUMN_NAME), true));
-	return from->rtindex;
+	if (node == NULL || IsA(node, Var))
+		return node != NULL && ((const Var *) node)->varattno == InvalidAttrNumber;
+	return IsA(node, Query) ? query_tree_walker((Query *) node, has_whole_row, NULL, 0)
+							: expression_tree_walker(node, has_whole_row, NULL);
 }
 
-Plan *
-bifang_current_row_over(Plan *plan, int table)
+/* Hidden columns stand behind the others. Returns the new column's number. */
+static AttrNumber
+add_result(Query *q, Var *ctid, bool is_hidden)
+{
+	const int at = ExecCleanTargetListLength(q->targetList);
+
+	q->targetList = list_insert_nth(
+		q->targetList, at, makeTargetEntry((Expr *) ctid, 0, pstrdup(COLUMN_NAME), is_hidden));
+	bifang_foreach_node (TargetEntry, target, q->targetList)
+		target->resno = (AttrNumber) (foreach_current_index(target) + 1);
+	return (AttrNumber) (at + 1);
+}
+
+/* Returns the ctid of the query's table, which each view on the way gets as a further column. */
+static Var *
+ctid_in(Query *q, Oid *table)
+{
+	const RangeTblRef *from = q->setOperations == NULL ? linitial(q->jointree->fromlist) : NULL;
+	RangeTblEntry *rte = from != NULL ? rt_fetch(from->rtindex, q->rtable) : NULL;
+	Var *inner;
+
+	check_stack_depth();
+	if (rte == NULL || q->rowMarks != NIL)
+		return NULL;
+	if (rte->relkind == RELKIND_RELATION && !has_subclass(rte->relid))
+	{
+		*table = rte->relid;
+		return makeVar(from->rtindex, SelfItemPointerAttributeNumber, TIDOID, -1, InvalidOid, 0);
+	}
+	inner = rte->rtekind == RTE_SUBQUERY && !has_whole_row((Node *) q, NULL)
+				? ctid_in(rte->subquery, table)
+				: NULL;
+	if (inner == NULL)
+		return NULL;
+	rte->eref->colnames = lappend(rte->eref->colnames, makeString(pstrdup(COLUMN_NAME)));
+	return makeVar(from->rtindex, add_result(rte->subquery, inner, false), TIDOID, -1, InvalidOid,
+				   0);
+}
+
+Oid
+bifang_current_row_add_column(Query *q)
+{
+	Oid table = InvalidOid;
+	Var *ctid = ctid_in(q, &table);
+
+	if (ctid != NULL)
+		(void) add_result(q, ctid, true);
+	return table;
+}
+
+void
+bifang_current_row_add_node(PlannedStmt *stmt, Oid table)
 {
 	CustomScan *scan = makeNode(CustomScan);
+	Plan *plan = stmt->planTree;
 
 	bifang_custom_cover(scan, plan, &node_methods);
 	scan->scan.plan.initPlan = NIL;
 	scan->flags = ExecSupportsBackwardScan(plan) ? CUSTOMPATH_SUPPORT_BACKWARD_SCAN : 0;
-	scan->custom_private =
-		list_make2_int(table, ExecFindJunkAttributeInTlist(plan->targetlist, COLUMN_NAME));
-	return &scan->scan.plan;
+	bifang_foreach_node (RangeTblEntry, rte, stmt->rtable)
+		if (rte->relid == table)
+		{
+			scan->custom_private =
+				list_make2_int(foreach_current_index(rte) + 1,
+							   ExecFindJunkAttributeInTlist(plan->targetlist, COLUMN_NAME));
+			stmt->planTree = &scan->scan.plan;
+			return;
+		}
 }
 
 Plan **

@@ -40,25 +40,6 @@ may_go_back(const PlannedStmt *stmt)
 	return stmt->rowMarks == NIL && ExecSupportsBackwardScan(stmt->planTree);
 }
 
-static bool
-goes_back_on_vectors(const PlannedStmt *stmt)
-{
-	return may_go_back(bifang_vectors_may_gain(stmt) ? bifang_vectors_rewrite(stmt, 0) : stmt);
-}
-
-/* The Material stands in the cursor's own plan, so that EXPLAIN DECLARE shows it. */
-static PlannedStmt *
-with_way_back(PlannedStmt *stmt, int options, bool could_go_back)
-{
-	const bool scrolls =
-		(options & CURSOR_OPT_SCROLL) != 0 ||
-		((options & CURSOR_OPT_NO_SCROLL) == 0 && (could_go_back || may_go_back(stmt)));
-
-	if (scrolls && !goes_back_on_vectors(stmt))
-		stmt->planTree = bifang_material_over(stmt->planTree);
-	return stmt;
-}
-
 /* WHERE CURRENT OF finds no row below a sort. */
 static bool
 ends_in_sort(const Plan *plan)
@@ -69,27 +50,40 @@ ends_in_sort(const Plan *plan)
 		   (plan->lefttree != NULL && ends_in_sort(plan->lefttree));
 }
 
-/* The joins that stand for subqueries must take away neither the way back nor the current row, if
- * the server's own plan has those. */
+/* A cursor that says neither SCROLL nor NO SCROLL can go back if the server's own plan could. */
+static bool
+scrolls(Query *q, const BifangPlanner *planner, const PlannedStmt *stmt, bool has_joined)
+{
+	if ((planner->options & (CURSOR_OPT_SCROLL | CURSOR_OPT_NO_SCROLL)) != 0)
+		return (planner->options & CURSOR_OPT_SCROLL) != 0;
+	return may_go_back(stmt) || (has_joined && may_go_back(bifang_plan_with_nulls(planner, q)));
+}
+
+/* The Material stands in the cursor's own plan, so that EXPLAIN DECLARE shows it. A cursor keeps
+ * the server's plan if only that serves WHERE CURRENT OF. */
 static PlannedStmt *
 plan_cursor(Query *q, const BifangPlanner *planner)
 {
 	const bool may_be_updated = bifang_query_may_be_updated(q);
 	Query *copy = copyObjectImpl(q);
-	const int table = may_be_updated ? bifang_current_row_add_column(copy) : 0;
+	const Oid table = may_be_updated ? bifang_current_row_add_column(copy) : InvalidOid;
 	BifangPlanner typed = *planner;
 	bool has_joined;
 	PlannedStmt *stmt;
-	PlannedStmt *plain;
 
-	typed.options &= ~(CURSOR_OPT_SCROLL | (may_be_updated ? 0 : CURSOR_OPT_FAST_PLAN));
+	if (may_be_updated && !OidIsValid(table))
+	{
+		stmt = bifang_plan_with_nulls(planner, copyObjectImpl(q));
+		if (!ends_in_sort(stmt->planTree))
+			return stmt;
+	}
+	typed.options &= ~(CURSOR_OPT_SCROLL | CURSOR_OPT_FAST_PLAN);
 	stmt = bifang_plan_subqueries(copy, &typed, bifang_vectors_leave_candidates, &has_joined);
-	plain = has_joined ? bifang_plan_with_nulls(planner, q) : stmt;
-	if (!has_joined || (may_be_updated && table == 0 && !ends_in_sort(plain->planTree)))
-		return with_way_back(plain, planner->options, false);
-	stmt = with_way_back(stmt, planner->options, may_go_back(plain));
-	if (table != 0)
-		stmt->planTree = bifang_current_row_over(stmt->planTree, table);
+	if (scrolls(q, planner, stmt, has_joined) &&
+		(bifang_vectors_may_gain(stmt) || !may_go_back(stmt)))
+		stmt->planTree = bifang_material_over(stmt->planTree);
+	if (OidIsValid(table))
+		bifang_current_row_add_node(stmt, table);
 	return stmt;
 }
 

@@ -57,11 +57,11 @@ bifang_write_input(const BifangStatement *s, const ModifyTable *modify, List **d
 
 /*
  * Adds ctid as a hidden column to a query that bifang_query_may_be_updated accepts. Returns the
- * table's number in the query, or 0 unless FROM is one plain heap table.
+ * table, or InvalidOid unless FROM is one plain heap table or a view of one.
  */
-extern int bifang_current_row_add_column(Query *q);
-/* Returns the node "Current Row" over the finished plan of such a query. */
-extern Plan *bifang_current_row_over(Plan *plan, int table);
+extern Oid bifang_current_row_add_column(Query *q);
+/* Puts the node "Current Row" on top of the plan of such a query. */
+extern void bifang_current_row_add_node(PlannedStmt *stmt, Oid table);
 /* Returns where the statement has its topmost node other than that one. */
 extern Plan **bifang_top_of_plan(PlannedStmt *stmt);
 
