@@ -35,6 +35,15 @@ INSERT INTO lake TABLE notes;
 SELECT pg_relation_size('lake') > 8192;
 ROLLBACK;
 
+-- A DELETE that takes a small file whole leaves the size of the large one.
+CREATE TABLE uneven USING bifang WITH (partition_by = 'is_first') AS SELECT *, i = 1 AS is_first FROM notes;
+SELECT count(*) FROM bifang.flush('uneven');
+BEGIN;
+DELETE FROM uneven WHERE is_first;
+SELECT pg_table_size('uneven') >= sum(bytes) FROM bifang.table_size('uneven');
+ROLLBACK;
+DROP TABLE uneven;
+
 -- Every way of asking gives that size.
 SELECT pg_table_size('lake') AS size \gset
 CREATE FUNCTION inlined(t regclass) RETURNS bigint RETURN pg_total_relation_size(t);

@@ -22,7 +22,7 @@
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 
-/* The files that a pending TRUNCATE or DELETE has taken whole count with the average size. */
+/* Single files have no recorded size, so a pending TRUNCATE or DELETE counts if it took all. */
 static int64
 file_bytes(const BifangRecordedSize *size, const List *pending)
 {
@@ -30,9 +30,7 @@ file_bytes(const BifangRecordedSize *size, const List *pending)
 
 	bifang_foreach (const BifangChange, c, pending)
 		left -= c->kind == BIFANG_CHANGE_TRUNCATE && c->source.file != NULL && !c->copied;
-	return size->data_files <= 0
-			   ? size->bytes
-			   : (int64) ((double) Max(left, 0) / (double) size->data_files * (double) size->bytes);
+	return size->data_files > 0 && left <= 0 ? 0 : size->bytes;
 }
 
 static int64
