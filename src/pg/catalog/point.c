@@ -18,6 +18,7 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/dropped.h"
+#include "pg/catalog/policies.h"
 #include "pg/catalog/restoring.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/archive.h"
@@ -128,6 +129,8 @@ bifang_point_wanted(const BifangOptions *o)
 					 errmsg("more than one of bifang.as_of_snapshot, bifang.as_of_timestamp and "
 							"bifang.ref is set"),
 					 errhint("RESET all but one of them.")));
+		if (snapshot != NULL || timestamp != NULL || ref != NULL)
+			bifang_check_policy_time_travel(o->relid);
 	}
 	if (ref != NULL)
 	{

@@ -14,6 +14,7 @@
 #include "lake/maintain/times.h"
 #include "pg/catalog/changes/changes.h"
 #include "pg/catalog/log/ledgers.h"
+#include "pg/catalog/policies.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
@@ -127,6 +128,8 @@ bifang_position_wanted(MemoryContext cxt, const BifangOptions *o, const BifangPo
 			ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
 							errmsg("changes_since cannot be combined with as_of_snapshot, "
 								   "as_of_timestamp or ref")));
+		if (o->changes_since == NULL)
+			bifang_check_policy_time_travel(o->relid);
 		return &tables[i];
 	}
 	if (meant)
