@@ -7,6 +7,7 @@
  */
 #include "pg/ddl/utility/internal.h"
 
+#include "access/table.h"
 #include "access/xact.h"
 #include "catalog/namespace.h"
 #include "commands/defrem.h"
@@ -16,6 +17,7 @@
 #include "parser/parse_utilcmd.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
+#include "utils/rel.h"
 
 #include "pg/catalog/rows/release.h"
 #include "pg/ddl/columns/noted.h"
@@ -73,6 +75,7 @@ typedef struct NewIndex
 	Oid relid;
 	BifangIndex *index; /* NULL: it exists */
 	bool is_unique;
+	List *required; /* String: the columns that become NOT NULL */
 } NewIndex;
 
 static void
@@ -88,7 +91,11 @@ tell_effect(const NewIndex *n)
 			filtered = lappend(filtered, column);
 	if (n->is_unique)
 		ereport(NOTICE, (errmsg("index \"%s\" becomes the primary key of \"%s\"", n->index->name,
-								get_rel_name(n->relid))));
+								get_rel_name(n->relid)),
+						 n->required != NIL
+							 ? errdetail("A primary key allows no NULLs, so (%s) becomes NOT NULL.",
+										 bifang_utility_names(n->required))
+							 : 0));
 	else if (filtered == NIL || !bifang_create_on_ddl)
 		ereport(
 			NOTICE,
@@ -163,11 +170,30 @@ key_of(const IndexStmt *index, const BifangIndex *as)
 	return castNode(AlterTableStmt, bifang_utility_parse(sql))->cmds;
 }
 
+/* Returns the columns that a unique index makes NOT NULL. CREATE TABLE AS cannot declare that,
+ * and dbt follows it with the index in the same transaction. An older table or a partition may have
+ * writers that send NULLs, so its columns stay as they are. */
+static List *
+columns_to_require(Oid relid, const List *columns)
+{
+	Relation rel = table_open(relid, NoLock);
+	const bool may_have_writers =
+		rel->rd_createSubid == InvalidSubTransactionId || rel->rd_rel->relispartition;
+	List *names = NIL;
+
+	table_close(rel, NoLock);
+	if (may_have_writers)
+		return NIL;
+	bifang_foreach (char, column, columns)
+		names = lappend(names, makeString(column));
+	return list_difference(names, bifang_utility_not_null(relid));
+}
+
 bool
 bifang_utility_index(const BifangUtility *u, Node *stmt)
 {
 	IndexStmt *index = (IndexStmt *) stmt;
-	NewIndex n = {bifang_utility_table(index->relation), NULL, index->unique};
+	NewIndex n = {bifang_utility_table(index->relation), NULL, index->unique, NIL};
 	AlterTableStmt *alter;
 	List *columns;
 	List *parts = NIL;
@@ -196,7 +222,10 @@ bifang_utility_index(const BifangUtility *u, Node *stmt)
 				 errmsg("relation \"%s\" already exists%s", index->idxname,
 						index->if_not_exists ? ", skipping" : "")));
 	if (n.index != NULL && index->unique)
-		alter->cmds = key_of(index, n.index);
+	{
+		n.required = columns_to_require(n.relid, columns);
+		alter->cmds = list_concat(bifang_utility_require(n.required), key_of(index, n.index));
+	}
 	bifang_utility_alter_lake(u, alter, n.relid, (BifangDdlSteps){.finish = add_index, .arg = &n});
 	return true;
 }

@@ -116,6 +116,12 @@ sql(q{CREATE UNIQUE INDEX u ON k (a); CREATE UNIQUE INDEX IF NOT EXISTS u ON k (
 like(said('INSERT INTO k VALUES (1, 1, 1) ON CONFLICT ON CONSTRAINT checked DO NOTHING'), qr/does not name the primary key/, 'another constraint is not the key');
 is(sql(q{DROP INDEX v; INSERT INTO k VALUES (1, 1, 1); SELECT count(*), (SELECT count(*) FROM pg_constraint WHERE conname = 'v') FROM k}), '3|0', 'DROP INDEX drops the key');
 
+my $model = 'BEGIN; CREATE TABLE model AS SELECT 1 AS "A", 2 AS b, NULL::int AS c; CREATE UNIQUE INDEX ON model';
+like(said(qq{$model ("A", b); INSERT INTO model VALUES (1, 2)}), qr/\("A",\ b\)\ becomes\ NOT\ NULL.*duplicate\ key/sx, 'a unique index of a new table makes its columns NOT NULL');
+like(said("$model (c)"), qr/contains null values/, 'the rows of a new table are checked for NULLs');
+like(said('BEGIN; CREATE TABLE whole (a int) PARTITION BY LIST (a); CREATE TABLE piece PARTITION OF whole DEFAULT USING bifang; CREATE UNIQUE INDEX ON piece (a)'),
+	qr/HINT: +A lake table has one key/, 'a new partition goes on accepting the NULLs of its parent');
+
 my $twice = 'INSERT INTO k VALUES (1, 1), (1, 2)';
 for (
 	'ADD UNIQUE (a); ALTER TABLE k RESET (primary_key); CREATE UNIQUE INDEX ON k (b)',
