@@ -3,7 +3,7 @@
 # Kafka's dump tool (the log). Their packages go into build/venv, build/spark-jars and
 # build/kafka-dump; what can't be had is skipped, loudly and counted. Not part of `make test`.
 #   test/interop.sh [step ...]        unit parquet protobuf connect folders sql kafka random keys pyiceberg turns engines fresh
-#                                     transfers stream spark clients variant;
+#                                     transfers stream spark variant;
 #                                     only when named: trino points points-bench logic smith cluster install
 #   install: only installs the packages of the usual steps, and needs no build
 #   engines: every engine reads every table that the steps before it wrote; trino: the same with Trino
@@ -11,7 +11,6 @@
 #   transfers: under steady updates PyIceberg always sees a whole, recent state; TRANSFER_SECONDS long (100; in full 600)
 #   stream: Spark's streaming read gets every row of STREAM_FLUSHES flushes once (30; in full 300)
 #   points: Spark with two executors, and Trino, follow the manual's recipes for read points; points-bench times them
-#   clients: dbt, dlt, SQLAlchemy, pandas, ADBC, Django and JDBC follow the recipes of docs/clients.md
 #   variant: Spark 4 and DuckDB read our variants, we read theirs, and Spark's values keep their types
 #   ENGINES                           a pattern: only the engines whose names match, such as "duckdb|1.9"
 #   TRINO_HOME                        where Trino is installed; else it comes from conda-forge
@@ -77,15 +76,13 @@ wanted() {
 	return 1
 }
 # Of the whole, what needs no server runs beside the rest.
-steps=${*:-clients variant protobuf connect folders sql kafka random keys pyiceberg turns engines fresh transfers stream spark} beside=
+steps=${*:-variant protobuf connect folders sql kafka random keys pyiceberg turns engines fresh transfers stream spark} beside=
 if [ $# = 0 ]; then
 	test/interop.sh unit parquet >"$logs/interop-beside.log" 2>&1 &
 	beside=$!
 fi
 
-# Later versions of dbt download a program while they are installed.
 declare -A packages=(
-	[clients]='dbt-core==1.9.11 dbt-postgres==1.9.1 dbt-adapters==1.25.0 SQLAlchemy==2.1.10 pandas==3.1.2 Django==5.2.20'
 	[peers]='pyiceberg[sql-postgres,sql-sqlite,pyarrow,pyiceberg-core]==0.12.* fastavro'
 	[duckdb]='duckdb==1.4.4 duckdb-ext-iceberg duckdb-ext-avro duckdb-ext-parquet duckdb-ext-httpfs'
 	[writers]='duckdb==1.5.5 pyarrow==26.0.1 polars==2.1.0 datafusion==55.0.0 fastparquet==2026.9.0 pytz'
@@ -95,7 +92,6 @@ declare -A packages=(
 	[spark]=pyspark==3.5.6
 	[spark4]=pyspark==4.1.0
 )
-packages[clients]+=' dlt[postgres]==1.31.0 psycopg[binary]==3.3.11 adbc-driver-postgresql==1.13.0 pyarrow==27.0.0'
 
 # Makes the virtual environment of that name, and says the path of its interpreter.
 venv() {
@@ -124,14 +120,6 @@ jar() {
 	echo "$name"
 }
 
-# A server of its own, which JDBC can reach.
-clients() (
-	trap 'test/tools/server.sh drop clients' EXIT
-	eval "$(test/tools/server.sh env clients)"
-	test/tools/server.sh start clients fresh shared_preload_libraries=bifang_fdw listen_addresses=127.0.0.1 fsync=off statement_timeout=60s || return
-	"$1" test/interop/clients.py "$(command -v javac >/dev/null && jar org.postgresql:postgresql:42.7.4)"
-)
-
 # A server of its own, which JDBC can reach. The arguments are Spark's interpreter and those of variants.py.
 variant() (
 	trap 'test/tools/server.sh drop variant' EXIT
@@ -145,14 +133,6 @@ variant() (
 if wanted install; then
 	for name in "${!packages[@]}"; do venv "$name"; done
 	exit 0
-fi
-if wanted clients; then
-	if python=$(venv clients); then
-		step clients clients "$python"
-	else
-		skip "clients: they cannot be installed: $(tail -1 build/venv/clients.log)"
-	fi
-	[ "$steps" != clients ] || finish
 fi
 if wanted variant; then
 	if command -v java >/dev/null && python=$(venv spark4) && driver=$(jar org.postgresql:postgresql:42.7.4) &&

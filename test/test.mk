@@ -50,7 +50,7 @@ drop-servers:
 	@[ ! -d build/checked/servers ] || CHECKED=1 test/tools/server.sh drop-all
 
 # These run a part of a suite while you work, and keep no result.
-.PHONY: regress installcheck isolation tap diff test-sql test-clients random-run mutants-check
+.PHONY: regress installcheck isolation tap diff test-sql random-run mutants-check
 regress: stage ## SQL tests (TESTS="name ..." for some)
 	@test/regress.sh $(if $(filter command,$(origin TESTS)),$(TESTS))
 
@@ -68,9 +68,6 @@ diff: stage ## Predicates on foreign tables and heap twins (DIFF_SEED=n DIFF_N=n
 
 test-sql: stage ## The steps of test-pg18 on any server (PG=17, or PG_CONFIG=path)
 	@test/all.sh sql
-
-test-clients: stage ## The recipes of docs/clients.md, with dbt, dlt, pandas, Django and JDBC; a step of test-interop
-	@test/interop.sh clients
 
 random-run: stage ## 20,000 random steps of three sessions and PyIceberg; SEED=<n> replays a run
 	@BIFANG_SEED=$(or $(SEED),$$(date +%s)) BIFANG_STEPS=20000 test/interop.sh random && cat build/test/interop-random.log

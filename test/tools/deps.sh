@@ -1,10 +1,11 @@
 #!/bin/bash
 # Installs the Debian packages that building and testing need, or says which command would.
-#   test/tools/deps.sh build|test|peers|deb|linters [check]
+#   test/tools/deps.sh build|test|peers|odbc|browser|deb|linters [check]
 # `build` is what building and the demo need, `test` (the default) the tests' own on top, `peers` what installs other engines, `deb` what
-# makes Debian packages, `linters` the linters (ruff by pip, into build/linters). With `check` it only tells whether something is missing.
+# makes Debian packages, `linters` the linters (ruff by pip, into build/linters), `odbc` psqlODBC, and `browser` Chromium.
+# With `check` it only tells whether something is missing.
 for=test
-case ${1:-} in build | test | peers | deb | linters) for=$1 && shift ;; esac
+case ${1:-} in build | test | peers | odbc | browser | deb | linters) for=$1 && shift ;; esac
 
 if ! command -v apt-get >/dev/null; then
 	echo "deps: no apt here. Needed: PostgreSQL 15 to 19 with server headers and pg_regress, and the" \
@@ -55,6 +56,8 @@ packages="gcc make libc6-dev util-linux procps
 	libzstd-dev liblz4-dev libsnappy-dev zlib1g-dev libbrotli-dev libjansson-dev libxxhash-dev
 	libpq-dev libicu-dev librdkafka-dev libcurl4-openssl-dev libexpat1-dev libmicrohttpd-dev libgnutls28-dev"
 if [ "$for" = deb ]; then packages="$packages build-essential debhelper postgresql-server-dev-all"; fi
+if [ "$for" = odbc ]; then packages="$packages odbc-postgresql odbcinst libodbc2"; fi
+if [ "$for" = browser ]; then packages="$packages chromium chromium-driver"; fi
 if [ "$for" = peers ]; then
 	packages="$packages python3-venv curl bzip2"
 	command -v javac >/dev/null || packages="$packages default-jdk-headless"
