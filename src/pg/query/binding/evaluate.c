@@ -21,7 +21,7 @@
 typedef struct Evaluation
 {
 	DestReceiver receiver; /* first: it stands for the whole */
-	BifangBinding *binding;
+	BifangRunStart *binding;
 	Node *input; /* a Query, or an expression without subqueries */
 	MemoryContext cxt;
 	List *row; /* Const *: the result; NIL if there is none */
@@ -85,7 +85,7 @@ receive(TupleTableSlot *slot, DestReceiver *receiver)
 }
 
 static void
-note_plan(BifangBinding *b, QueryDesc *query)
+note_plan(BifangRunStart *b, QueryDesc *query)
 {
 	ExplainState *es = NewExplainState();
 
@@ -100,7 +100,7 @@ static void
 run_query(void *arg)
 {
 	Evaluation *e = arg;
-	BifangBinding *b = e->binding;
+	BifangRunStart *b = e->binding;
 	const QueryDesc *run = b->run;
 	PlannedStmt *stmt = bifang_plan_query(copyObjectImpl(e->input), run->sourceText,
 										  b->planner_options & CURSOR_OPT_PARALLEL_OK, NULL);
@@ -132,7 +132,7 @@ compute(void *arg)
 }
 
 static List *
-row_of(BifangBinding *b, Node *input)
+row_of(BifangRunStart *b, Node *input)
 {
 	Evaluation e = {*None_Receiver, b, input, CurrentMemoryContext};
 
@@ -144,7 +144,7 @@ row_of(BifangBinding *b, Node *input)
 }
 
 Const *
-bifang_evaluate(BifangBinding *b, Expr *value, const BifangScope *scope, const List *ctes)
+bifang_evaluate(BifangRunStart *b, Expr *value, const BifangScope *scope, const List *ctes)
 {
 	const List *row =
 		row_of(b, checkExprHasSubLink((Node *) value) ? (Node *) query_for(value, scope, ctes)
@@ -154,7 +154,7 @@ bifang_evaluate(BifangBinding *b, Expr *value, const BifangScope *scope, const L
 }
 
 bool
-bifang_evaluate_row(BifangBinding *b, Query *q)
+bifang_evaluate_row(BifangRunStart *b, Query *q)
 {
 	const List *row = row_of(b, (Node *) q);
 

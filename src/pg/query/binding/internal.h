@@ -3,7 +3,7 @@
  * README.md.
  *
  *   replan.c (the hooks) --> parameters.c
- *                       '--> values.c --> evaluate.c, visibility.c
+ *                       '--> values.c --> lists.c, evaluate.c --> visibility.c
  */
 #ifndef BIFANG_PG_QUERY_BINDING_INTERNAL_H
 #define BIFANG_PG_QUERY_BINDING_INTERNAL_H
@@ -15,13 +15,13 @@
 #include "pg/query/subquery/sources.h"
 
 /* One run of a statement, before its executor starts. */
-typedef struct BifangBinding
+typedef struct BifangRunStart
 {
 	const QueryDesc *run;
 	int planner_options;
 	bool only_explains; /* EXPLAIN without ANALYZE */
 	List *explained;	/* String *: the plans of the subqueries that have run, for EXPLAIN */
-} BifangBinding;
+} BifangRunStart;
 
 /* ---- parameters.c ---- */
 
@@ -37,7 +37,14 @@ extern bool bifang_bind_parameters(Query *q, ParamListInfo params, uint16 flags)
 /* Might the query get a better plan if its stable functions and subqueries were constants? */
 extern bool bifang_has_open_values(Query *q);
 /* Replaces them by constants, in place. Returns true if that is worth a new plan. */
-extern bool bifang_bind_values(Query *q, BifangBinding *b);
+extern bool bifang_bind_values(Query *q, BifangRunStart *b);
+
+/* ---- lists.c ---- */
+
+/* Returns ARRAY(SELECT ... LIMIT n) for column IN (SELECT ...), and NULL for other subqueries. */
+extern SubLink *bifang_list_as_array(const SubLink *in);
+/* Returns column = ANY (array), given the value of that subquery; NULL if the list is too long. */
+extern Expr *bifang_list_as_constant(const SubLink *in, const Const *array);
 
 /* ---- evaluate.c ---- */
 
@@ -46,12 +53,12 @@ extern bool bifang_bind_values(Query *q, BifangBinding *b);
  * `ctes` are those that it reads. Returns NULL if it fails, or is too costly for a plain EXPLAIN.
  */
 extern Const *
-bifang_evaluate(BifangBinding *b, Expr *value, const BifangScope *scope, const List *ctes);
+bifang_evaluate(BifangRunStart *b, Expr *value, const BifangScope *scope, const List *ctes);
 /*
  * Replaces a query for at most one row, which needs nothing of an outer query, by a select list of
  * constants. Returns false, and leaves the query, if it has no row or cannot be computed.
  */
-extern bool bifang_evaluate_row(BifangBinding *b, Query *q);
+extern bool bifang_evaluate_row(BifangRunStart *b, Query *q);
 
 /* ---- visibility.c ---- */
 

@@ -110,7 +110,7 @@ bifang_binding_keep(PlannedStmt *stmt, Query *unplanned, int options)
 
 typedef struct Replanning
 {
-	BifangBinding binding;
+	BifangRunStart binding;
 	const Query *kept;
 	PlannedStmt *stmt;
 } Replanning;

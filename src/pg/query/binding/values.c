@@ -23,8 +23,8 @@
 /* One walk over a statement. */
 typedef struct Pass
 {
-	BifangBinding *binding; /* NULL: the walk only looks */
-	List *known;			/* Known * */
+	BifangRunStart *binding; /* NULL: the walk only looks */
+	List *known;			 /* Known * */
 	bool is_worth_a_plan;
 } Pass;
 
@@ -267,6 +267,27 @@ replace_fixed(Node *value, const Place *at)
 	return result != NULL ? copyObjectImpl(result) : value;
 }
 
+/* Returns NULL if the list stays a subquery. A whole condition of WHERE becomes a join instead, and
+ * a list from a lake table is too costly to be read twice. */
+static Node *
+replace_list(const SubLink *in, const Place *at)
+{
+	Node *array = at->is_condition && at->parent == NULL ? NULL : (Node *) bifang_list_as_array(in);
+	BifangSources sources;
+	const Const *values;
+	Expr *test;
+
+	if (array == NULL || !is_fixed(array))
+		return NULL;
+	sources = bifang_sources_of_expression(array, at->scope);
+	if (sources.ours || sources.ctes != NIL)
+		return NULL;
+	values = at->pass->binding != NULL ? result_of(array, NIL, at) : NULL;
+	test = values != NULL ? bifang_list_as_constant(in, values) : NULL;
+	at->pass->is_worth_a_plan |= at->pass->binding == NULL || test != NULL;
+	return (Node *) test;
+}
+
 /* The planner puts the body of a simple SQL function in the place of its call. */
 static bool
 may_hide_values(const Node *node)
@@ -336,6 +357,7 @@ static Node *
 replace(Node *node, const Place *at)
 {
 	Place below = *at;
+	Node *test;
 
 	if (node == NULL || IsA(node, Const) || IsA(node, Var))
 		return node;
@@ -345,6 +367,9 @@ replace(Node *node, const Place *at)
 	below.in_from &= !IsA(node, SubLink);
 	if (is_fixed(node))
 		return replace_fixed(node, &below);
+	test = IsA(node, SubLink) ? replace_list((SubLink *) node, at) : NULL;
+	if (test != NULL)
+		return test;
 	if (IsA(node, FromExpr))
 		below.is_condition = true;
 	else if (is_expression(node) && !(is_andclause(node) && at->parent == NULL))
@@ -359,7 +384,7 @@ replace(Node *node, const Place *at)
 }
 
 bool
-bifang_bind_values(Query *q, BifangBinding *b)
+bifang_bind_values(Query *q, BifangRunStart *b)
 {
 	Pass pass = {b};
 

@@ -19,8 +19,8 @@ bifang_scan_of(PlanState *ps)
 			   : NULL;
 }
 
-/* The subqueries of the topmost node run once. Every parallel scan depends on a parameter of its
- * Gather, whether or not that runs again. */
+/* The subqueries of the topmost node and of its outer inputs run once. Every parallel scan depends
+ * on a parameter of its Gather, whether or not that runs again. */
 static bool
 expects_rescans(const ForeignScanState *node)
 {
@@ -29,9 +29,11 @@ expects_rescans(const ForeignScanState *node)
 	ListCell *subquery;
 	ListCell *param;
 
-	foreach (subquery, node->ss.ps.state->es_plannedstmt->planTree->initPlan)
-		foreach (param, lfirst_node(SubPlan, subquery)->setParam)
-			changing = bms_del_member(changing, lfirst_int(param));
+	for (const Plan *top = node->ss.ps.state->es_plannedstmt->planTree; top != NULL;
+		 top = IsA(top, SubqueryScan) ? ((const SubqueryScan *) top)->subplan : top->lefttree)
+		foreach (subquery, top->initPlan)
+			foreach (param, lfirst_node(SubPlan, subquery)->setParam)
+				changing = bms_del_member(changing, lfirst_int(param));
 	return bms_num_members(changing) > plan->parallel_aware;
 }
 

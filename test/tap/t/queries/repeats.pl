@@ -93,7 +93,8 @@ for ([ 'Vector Aggregate', 400 ], [ 'Vector Join', 150 ], [ 'Vector Sort', 100 ]
 {
 	cmp_ok(sql("SELECT count(*) FROM results WHERE plan ~ '$_->[0]'"), '>=', $_->[1], "some plans have $_->[0]");
 }
-ask_in_all_ways($node, queries => [ split /;\n?/x, sql(q{SELECT query || ';' FROM results ORDER BY number}) ], sample => 40,
+# Beside a volatile function, a stable one is no constant.
+ask_in_all_ways($node, queries => [ split /;\n?/x, sql(q{SELECT query || ';' FROM results WHERE query !~ 'checked' ORDER BY number}) ], sample => 40,
 	settings => "SET search_path = l, public; $settings[0]", twin => 'SET search_path = h, public;');
 $node->stop;
 done_testing();

@@ -47,6 +47,18 @@ for my $case (
 	like(plan_of($case->[0]), qr/Group\ Key:.*\Q$case->[1]\E/x, "its plan has $case->[1]");
 }
 
+note('lists');
+for my $list ('SELECT zero FROM prefs', 'SELECT zero FROM prefs WHERE false', 'VALUES (1::int8), (NULL)', 'SELECT 2 UNION SELECT 3', map { "SELECT id FROM h WHERE id <= $_" } 200, 202)
+{
+	like_the_heap("SELECT id IN ($list), count(*), sum(k) FILTER (WHERE id NOT IN ($list)) FROM @ GROUP BY 1 ORDER BY 1");
+}
+like(plan_of('SELECT count(*) FROM tenants', <<'SQL'), qr/Pushed\ Filter:.*[{]acme[}]/x, 'the memberships of a policy skip rows');
+BEGIN; CREATE ROLE member; CREATE TABLE members AS SELECT 'acme'::varchar(9) AS tenant;
+CREATE TABLE tenants (id int, tenant varchar) PARTITION BY RANGE (id); CREATE TABLE tenant_rows PARTITION OF tenants DEFAULT USING bifang;
+ALTER TABLE tenants ENABLE ROW LEVEL SECURITY; CREATE POLICY own ON tenants USING (tenant IN (TABLE members));
+GRANT SELECT ON tenants, members TO member; SET ROLE member;
+SQL
+
 note('what must not become a constant');
 like_the_heap($_) for
 	'SELECT sum(CASE WHEN k < 0 THEN id + 1 / (SELECT zero FROM prefs) ELSE 1 END) FROM @',

@@ -35,6 +35,7 @@ my @aggregates = (
 my @others = (
 	'SELECT sum(hashtext(note)) FROM sales WHERE id < 900',
 	'SELECT * FROM sales ORDER BY ts DESC LIMIT 100',
+	'SELECT id FROM sales WHERE amount > (SELECT avg(amount) FROM sales) ORDER BY ts DESC LIMIT 5',
 	'SELECT id, region FROM sales JOIN shops USING (shop) ORDER BY amount DESC, id LIMIT 10 OFFSET 5',
 	'WITH large AS (SELECT shop, amount FROM sales WHERE amount > 100) SELECT shop, count(*) FROM large WHERE amount > (SELECT avg(amount) FROM large) GROUP BY 1 ORDER BY 1',
 	'SELECT kind, percentile_cont(0.95) WITHIN GROUP (ORDER BY amount) FROM sales GROUP BY 1 ORDER BY 1',

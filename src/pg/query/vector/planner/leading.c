@@ -43,7 +43,8 @@ shows_order(const PlannerInfo *root)
 		return false;
 	if (q->hasAggs || q->groupClause != NIL || q->groupingSets != NIL)
 		return collects_in_order((Node *) list_make2(root->processed_tlist, q->havingQual), NULL);
-	return q->hasWindowFuncs || q->hasDistinctOn ||
+	return q->hasWindowFuncs ||
+		   (q->hasDistinctOn && list_length(q->sortClause) <= list_length(q->distinctClause)) ||
 		   (q->sortClause == NIL && q->distinctClause == NIL);
 }
 
@@ -52,7 +53,7 @@ static bool
 is_generated(const PlannerInfo *root, const Node *item)
 {
 	return IsA(item, RangeTblRef) &&
-		   !planner_rt_fetch(((const RangeTblRef *) item)->rtindex, root)->inFromCl;
+		   !rt_fetch(((const RangeTblRef *) item)->rtindex, root->parse->rtable)->inFromCl;
 }
 
 /* The planner has turned right joins into left ones. */

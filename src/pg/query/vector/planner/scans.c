@@ -9,6 +9,7 @@
 #include "optimizer/restrictinfo.h"
 
 #include "pg/query/planner/plan.h"
+#include "pg/query/planner/top.h"
 #include "pg/query/subquery/subquery.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
@@ -76,7 +77,8 @@ find_row_work(PlannerInfo *root, List **exprs)
 	return true;
 }
 
-/* Only the backend can call the server's functions, but each worker could. */
+/* Only the backend can call the server's functions, but each worker could. A search for the first
+ * rows skips most calls, which workers would not. */
 static bool
 threads_do_the_work(PlannerInfo *root, RelOptInfo *rel)
 {
@@ -86,6 +88,8 @@ threads_do_the_work(PlannerInfo *root, RelOptInfo *rel)
 
 	if (!has_work_for_vectors(root) || !find_row_work(root, &exprs) || is_dwarfed(root, rel))
 		return false;
+	if (bifang_top_plan(root, rel) != NIL)
+		return true;
 	c = bifang_compiler_new(NULL, true);
 	bifang_foreach (Expr, clause, extract_actual_clauses(rel->baserestrictinfo, false))
 		(void) bifang_compile(c, clause);
