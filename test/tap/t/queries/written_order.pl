@@ -25,6 +25,7 @@ SQL
 my $good = 'customer IN (SELECT id FROM customers WHERE score < 500)';
 my $in_lake = 'customer IN (SELECT id FROM orders WHERE amount < 30)';
 my $indexed = "SELECT id FROM (TABLE h ORDER BY id DESC) s WHERE $in_lake LIMIT 3";
+my $extended = 'LEFT JOIN orders o ON o.customer = s.customer AND o.amount < 3';
 my $total = '(SELECT sum(amount) FROM orders WHERE customer = c)';
 
 # A statement, and one that spells its order out. The second reads `h` for `orders`.
@@ -39,6 +40,9 @@ my @cases = (
 		'((SELECT * FROM latest WHERE id > 19950) UNION ALL (SELECT * FROM latest WHERE id <= 19950))'),
 	[ "SELECT id FROM (TABLE orders ORDER BY id) s WHERE $good LIMIT 50", "SELECT id FROM h WHERE $good ORDER BY id LIMIT 50" ],
 	[ 'SELECT o.id FROM customers c JOIN latest o ON c.id = customer LIMIT 3', 'VALUES (20000), (19999), (19998)' ],
+	[ 'SELECT v.id FROM orders o JOIN latest v USING (id) WHERE v.amount > 3 LIMIT 2', 'VALUES (20000), (19999)' ],
+	[ 'SELECT v.id FROM latest v LEFT JOIN h unread USING (id) LIMIT 1', 'SELECT 20000' ],
+	[ "SELECT s.id FROM (TABLE h ORDER BY id DESC) s $extended LIMIT 90", "SELECT s.id FROM h s $extended ORDER BY 1 DESC LIMIT 90" ],
 	[ 'SELECT score FROM best b LEFT JOIN orders ON customer = b.id AND amount < 3', 'SELECT score FROM customers b LEFT JOIN h ON customer = b.id AND amount < 3 ORDER BY 1 DESC' ],
 	[ "SELECT id, n FROM latest, unnest(ARRAY[amount, -1, id]) n WHERE $good AND n NOT IN (SELECT id FROM customers WHERE id < 9) LIMIT 90",
 		"SELECT id, n FROM h, unnest(ARRAY[amount, -1, id]) WITH ORDINALITY n WHERE $good AND n NOT BETWEEN 1 AND 8 ORDER BY id DESC, ordinality LIMIT 90" ],
@@ -65,4 +69,5 @@ is(output_of("BEGIN; DELETE FROM orders WHERE id IN (SELECT id FROM latest WHERE
 is(scalar(() = output_of("EXPLAIN SELECT id FROM latest WHERE $good LIMIT 3") =~ /Sort\ Key/gx), 1, 'the sort above a join replaces that of the view');
 unlike(output_of("EXPLAIN SELECT sum(id) FROM latest WHERE $good"), qr/Sort/x, 'an order that cannot show costs nothing');
 unlike(output_of("EXPLAIN $indexed"), qr/Sort/x, 'the first rows of an index need no sort');
+unlike(output_of("EXPLAIN SELECT * FROM $_ $extended LIMIT 3"), qr/Sort/x, "nor do those of a join with $_") for '(TABLE h ORDER BY id DESC) s', 'generate_series(1, 1000) s (customer)';
 done_testing();

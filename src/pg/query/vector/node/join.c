@@ -115,6 +115,9 @@ accept_node(BifangSubstitute *s)
 		return "a setting has switched it off";
 	if (may_fail_behind_match(join))
 		return "a condition might fail for rows behind the first match";
+	if (s->top == NULL && join->join.jointype == JOIN_LEFT && bifang_keeps_input_order(s) &&
+		(!join->join.inner_unique || join->join.joinqual != NIL))
+		return "the rows without a match would leave their order";
 	s->inputs[1] = s->top != NULL ? &plan->righttree : &plan->righttree->lefttree;
 	s->swapped = hashes_first_input(s);
 	s->below[0].ordered = bifang_keeps_input_order(s);

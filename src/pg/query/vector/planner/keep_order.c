@@ -225,7 +225,7 @@ lifts_sort(const Order *o)
 }
 
 /* A query for the first rows of an index must not read all of them. A hash join that fits in
- * memory can keep their order, but a left join only if it pairs each row with one other. */
+ * memory can keep their order. */
 static bool
 may_stream(const Order *o, const Path *path)
 {
@@ -239,13 +239,21 @@ may_stream(const Order *o, const Path *path)
 	if (inner->rows * (inner->pathtarget->width + HASHED_ROW_BYTES) >
 		(double) get_hash_memory_limit())
 		return false;
-	if (join->jointype != JOIN_LEFT)
-		return join->jointype == JOIN_INNER || join->jointype == JOIN_SEMI ||
-			   join->jointype == JOIN_ANTI;
-	return list_difference_ptr(join->joinrestrictinfo,
-							   ((const HashPath *) path)->path_hashclauses) == NIL &&
-		   innerrel_is_unique(o->root, path->parent->relids, join->outerjoinpath->parent->relids,
-							  inner->parent, JOIN_LEFT, join->joinrestrictinfo, false);
+	return join->jointype == JOIN_INNER || join->jointype == JOIN_LEFT ||
+		   join->jointype == JOIN_SEMI || join->jointype == JOIN_ANTI;
+}
+
+static void
+mark_as_ordered(const Order *o, HashPath *hash)
+{
+	JoinPath *join = &hash->jpath;
+
+	hash->path_hashclauses = lappend(list_copy(hash->path_hashclauses),
+									 bifang_true_hash_clause(bifang_ordered_join_marker()));
+	if (join->jointype == JOIN_LEFT)
+		join->inner_unique = innerrel_is_unique(
+			o->root, join->path.parent->relids, join->outerjoinpath->parent->relids,
+			join->innerjoinpath->parent, JOIN_LEFT, join->joinrestrictinfo, false);
 }
 
 /* Returns a path with the same rows, in the leading relation's order. */
@@ -269,9 +277,7 @@ in_order(const Order *o, Path *path)
 	path->startup_cost += (*input)->startup_cost - before->startup_cost;
 	path->total_cost += (*input)->total_cost - before->total_cost;
 	if (IsA(path, HashPath))
-		((HashPath *) path)->path_hashclauses =
-			lappend(list_copy(((HashPath *) path)->path_hashclauses),
-					bifang_true_hash_clause(bifang_ordered_join_marker()));
+		mark_as_ordered(o, (HashPath *) path);
 	return path;
 }
 

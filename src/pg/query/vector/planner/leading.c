@@ -18,6 +18,7 @@ typedef struct From
 	PlannerInfo *root;
 	List *rels;		   /* RelOptInfo *: the relations that the user wrote and no join can null */
 	bool has_our_join; /* a subquery has become a left join */
+	bool joins_ours;   /* the user has joined one of our tables */
 } From;
 
 /* The server's aggregates that collect their values are named like array_agg. */
@@ -69,7 +70,10 @@ survey(const Node *item, From *from)
 
 		if (rel != NULL && rel->reloptkind == RELOPT_BASEREL && rel->lateral_relids == NULL &&
 			!is_generated(from->root, item))
+		{
 			from->rels = lappend(from->rels, rel);
+			from->joins_ours |= bifang_rel_reads_ours(from->root, rel);
+		}
 	}
 	else if (IsA(item, FromExpr))
 	{
@@ -78,20 +82,49 @@ survey(const Node *item, From *from)
 	}
 	else if (join->jointype != JOIN_FULL)
 	{
+		From optional = {from->root};
+
 		survey(join->larg, from);
 		if (join->jointype == JOIN_INNER)
 			survey(join->rarg, from);
+		else if (join->jointype == JOIN_LEFT)
+			survey(join->rarg, &optional);
+		from->joins_ours |= optional.joins_ours;
 		from->has_our_join |= join->jointype == JOIN_LEFT && is_generated(from->root, join->rarg);
 	}
 }
 
-/* A list such as VALUES or unnest() keeps its order if it is only filtered and extended. So does a
- * heap table beside a subquery for a value, where the server would have made no join. */
-static bool
-is_single_list(const From *from, const RelOptInfo *rel)
+/* A list such as VALUES or a function's rows keeps its order if only subqueries read our tables. So
+ * does a heap table beside a subquery for a value, where the server would have made no join. */
+static RelOptInfo *
+leading_list(const From *from)
 {
-	return list_length(from->rels) == 1 && (rel->rtekind != RTE_RELATION || from->has_our_join) &&
-		   !bifang_rel_reads_ours(from->root, rel);
+	RelOptInfo *first = from->rels != NIL && !from->joins_ours ? linitial(from->rels) : NULL;
+
+	if (first == NULL || first->rtekind != RTE_RELATION)
+		return first;
+	return from->has_our_join && list_length(from->rels) == 1 ? first : NULL;
+}
+
+/* Returns the number of rows before any filter, so that no condition changes which order lasts. */
+static double
+unfiltered_rows(const RelOptInfo *rel)
+{
+	const PlannerInfo *sub = rel->subroot;
+	double rows = rel->tuples;
+
+	check_stack_depth();
+	if (sub == NULL || sub->parse->groupClause != NIL || sub->parse->distinctClause != NIL ||
+		sub->parse->limitCount != NULL)
+		return rows;
+	for (int i = 1; i < sub->simple_rel_array_size; i++)
+	{
+		const double own =
+			sub->simple_rel_array[i] != NULL ? unfiltered_rows(sub->simple_rel_array[i]) : 0;
+
+		rows = Max(rows, own);
+	}
+	return rows;
 }
 
 /* A sorted subquery that is joined to a larger lake table is a look-up table, as on the heap. */
@@ -106,12 +139,11 @@ bifang_leading_rel(PlannerInfo *root)
 	survey((const Node *) root->parse->jointree, &from);
 	bifang_foreach (RelOptInfo, rel, from.rels)
 	{
-		if (is_single_list(&from, rel) ||
-			(rel->rows >= rows_before &&
-			 bifang_has_written_order(root, planner_rt_fetch(rel->relid, root))))
+		if (rel->rtekind != RTE_FUNCTION && unfiltered_rows(rel) >= rows_before &&
+			bifang_has_written_order(root, planner_rt_fetch(rel->relid, root)))
 			return rel;
 		if (bifang_rel_reads_ours(root, rel))
-			rows_before = Max(rows_before, rel->rows);
+			rows_before = Max(rows_before, rel->tuples);
 	}
-	return NULL;
+	return leading_list(&from);
 }
