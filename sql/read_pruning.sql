@@ -34,6 +34,7 @@ SELECT min(ordered_at) + interval '1 day' AS day FROM orders \gset
 SELECT pruned(format('SELECT * FROM rq.orders WHERE ordered_at < %L', :'day'), false);
 SELECT pruned('SELECT * FROM rq.orders WHERE order_id = 77777', false);
 SELECT pruned('SELECT * FROM rq.orders WHERE ordered_at > now()', false);
+SET bifang.enable_run_constants = off;
 SELECT pruned('SELECT * FROM rq.orders WHERE order_id = (SELECT 77777)', false);
 SELECT pruned('SELECT * FROM rq.orders WHERE order_id = (SELECT 77777)');
 SELECT pruned('SELECT * FROM rq.orders WHERE false', false);
@@ -92,7 +93,6 @@ PREPARE guarded(text) AS SELECT count(*) FROM orders WHERE ($1 = '' OR order_id 
 PREPARE guarded_and(int) AS SELECT count(*) FROM orders WHERE order_id = 5 OR ($1 <> 0 AND order_id = 10 / $1);
 PREPARE guarded_by_column(int) AS SELECT count(*) FROM orders WHERE order_id >= 0 OR order_id = 10 / $1;
 SET plan_cache_mode = force_generic_plan;
-SET bifang.enable_run_constants = off;
 EXECUTE guarded('');
 EXECUTE guarded('77777');
 SELECT pruned('EXECUTE guarded(''77777'')');

@@ -27,6 +27,14 @@ typedef struct Evaluation
 	List *row; /* Const *: the result; NIL if there is none */
 } Evaluation;
 
+static int running = 0;
+
+bool
+bifang_is_evaluating(void)
+{
+	return running > 0;
+}
+
 static Query *
 select_list(const List *values)
 {
@@ -137,9 +145,19 @@ row_of(BifangRunStart *b, Node *input)
 	Evaluation e = {*None_Receiver, b, input, CurrentMemoryContext};
 
 	e.receiver.receiveSlot = receive;
-	if (!bifang_role_may_know(input) ||
-		bifang_attempt(IsA(input, Query) ? run_query : compute, &e) != NULL)
+	if (!bifang_role_may_know(input))
 		return NIL;
+	running++;
+	PG_TRY();
+	{
+		if (bifang_attempt(IsA(input, Query) ? run_query : compute, &e) != NULL)
+			e.row = NIL;
+	}
+	PG_FINALLY();
+	{
+		running--;
+	}
+	PG_END_TRY();
 	return e.row;
 }
 

@@ -48,6 +48,8 @@ extern Expr *bifang_list_as_constant(const SubLink *in, const Const *array);
 
 /* ---- evaluate.c ---- */
 
+/* True while a value is computed. A function that calls itself must then not run early again. */
+extern bool bifang_is_evaluating(void);
 /*
  * Computes an expression of the scope's query that has no columns of that query or an outer one.
  * `ctes` are those that it reads. Returns NULL if it fails, or is too costly for a plain EXPLAIN.

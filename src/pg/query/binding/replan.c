@@ -13,6 +13,7 @@
 #include "utils/snapmgr.h"
 
 #include "pg/query/planner/plan.h"
+#include "pg/query/subquery/subquery.h"
 #include "pg/query/vector/node/node.h"
 #include "pg/server/attempt.h"
 #include "pg/server/lists.h"
@@ -115,13 +116,15 @@ typedef struct Replanning
 	PlannedStmt *stmt;
 } Replanning;
 
-/* Parallel mode has no subtransactions. */
+/* Parallel mode has no subtransactions. A constant must not remove the subquery for which a
+ * privilege is missing. */
 bool
 bifang_binding_is_due(const PlannedStmt *stmt)
 {
 	List **kept = member_of(stmt, BIFANG_PLAN_QUERY);
 
-	return kept != NULL && *kept != NIL && bifang_enable_run_constants && !IsInParallelMode();
+	return kept != NULL && *kept != NIL && bifang_enable_run_constants && !IsInParallelMode() &&
+		   bifang_may_select_all(stmt);
 }
 
 static void

@@ -14,6 +14,7 @@
 #include "utils/syscache.h"
 
 #include "pg/expr/nodes.h"
+#include "pg/query/subquery/subquery.h"
 #include "pg/server/built_in.h"
 #include "pg/server/lists.h"
 
@@ -45,6 +46,8 @@ typedef struct Place
 	bool is_condition; /* `parent` is a whole condition of WHERE or ON, or is NULL in one */
 	bool in_from;	   /* the query is a source of rows for another */
 	bool is_output;	   /* it is a default of INSERT, or a result that is computed only once */
+	bool in_branch;	   /* a CASE or COALESCE may never come to it, or the query returns no row */
+	bool in_or;		   /* an earlier condition of an OR may hold for all rows */
 	int inlined_depth;
 } Place;
 
@@ -211,15 +214,43 @@ is_one_row_of_aggregates(Query *q)
 		   q->groupingSets == NIL;
 }
 
-/* A subquery over large tables runs early only where that gains. It must not repeat the work of a
- * CTE that has other readers, so such a CTE becomes constants first, if it is a single row. */
 static bool
-may_run_early(const BifangSources *sources, const Place *at)
+is_users_function(Oid function, void *context)
+{
+	return function >= FirstNormalObjectId && func_volatile(function) != PROVOLATILE_IMMUTABLE;
+}
+
+/* A user's function and a function in FROM can take any time. */
+static bool
+has_unknown_cost(Node *node, void *context)
+{
+	if (node == NULL || IsA(node, Query))
+		return node != NULL && query_tree_walker((Query *) node, has_unknown_cost, NULL, 0);
+	return IsA(node, RangeTblFunction) || check_functions_in_node(node, is_users_function, NULL) ||
+		   expression_tree_walker(node, has_unknown_cost, NULL);
+}
+
+/* A value that may be costly runs early only where the statement is all but sure to need it. */
+static bool
+is_worth_its_cost(Node *value, bool is_small, const Place *at)
+{
+	if (is_small && !has_unknown_cost(value, NULL))
+		return true;
+	if (at->in_branch || bifang_is_evaluating())
+		return false;
+	return is_small ||
+		   (!at->in_or && is_row_argument(at) && bifang_sources_of(at->scope, false).ours);
+}
+
+/* A subquery must not repeat the work of a large CTE that has other readers, so such a CTE becomes
+ * constants first, if it is a single row. */
+static bool
+may_run_early(Node *value, const BifangSources *sources, const Place *at)
 {
 	const bool is_small = bifang_sources_are_small(sources);
 	Query *shared = NULL;
 
-	if (!is_small && !is_row_argument(at))
+	if (!is_worth_its_cost(value, is_small, at))
 		return false;
 	bifang_foreach (const CommonTableExpr, cte, sources->ctes)
 	{
@@ -250,6 +281,44 @@ result_of(Node *value, const List *ctes, const Place *at)
 	return added->result;
 }
 
+/* Returns the one argument that the node always computes, or NULL if it computes all. */
+static const void *
+first_arm(const Node *node)
+{
+	const CaseExpr *choice = (const CaseExpr *) node;
+
+	if (IsA(node, CaseExpr))
+		return choice->arg != NULL ? choice->arg : linitial_node(CaseWhen, choice->args)->expr;
+	if (IsA(node, CoalesceExpr))
+		return linitial(((const CoalesceExpr *) node)->args);
+	return is_orclause(node) ? linitial(((const BoolExpr *) node)->args) : NULL;
+}
+
+typedef struct Arms
+{
+	const Node *first;
+	const Place *at;
+	Place later;
+} Arms;
+
+static Node *
+replace_arm(Node *node, Arms *arms)
+{
+	if (node != NULL && (IsA(node, List) || IsA(node, CaseWhen)))
+		return expression_tree_mutator(node, replace_arm, arms);
+	return replace(node, node == arms->first ? arms->at : &arms->later);
+}
+
+static Node *
+replace_arguments(Node *node, const Place *at)
+{
+	Arms arms = {first_arm(node), at, *at};
+
+	if (arms.first != NULL)
+		*(is_orclause(node) ? &arms.later.in_or : &arms.later.in_branch) = true;
+	return expression_tree_mutator(node, replace_arm, &arms);
+}
+
 static Node *
 replace_fixed(Node *value, const Place *at)
 {
@@ -259,8 +328,8 @@ replace_fixed(Node *value, const Place *at)
 	if (!checkExprHasSubLink(value) && !contain_mutable_functions(value))
 		return value;
 	sources = bifang_sources_of_expression(value, at->scope);
-	if ((at->is_output && at->parent == NULL) || !may_run_early(&sources, at))
-		return expression_tree_mutator(value, replace, (void *) at);
+	if ((at->is_output && at->parent == NULL) || !may_run_early(value, &sources, at))
+		return replace_arguments(value, at);
 	result = at->pass->binding != NULL ? result_of(value, sources.ctes, at) : NULL;
 	if (at->pass->binding == NULL || result != NULL)
 		at->pass->is_worth_a_plan |= !is_plain_time(value, at);
@@ -280,7 +349,8 @@ replace_list(const SubLink *in, const Place *at)
 	if (array == NULL || !is_fixed(array))
 		return NULL;
 	sources = bifang_sources_of_expression(array, at->scope);
-	if (sources.ours || sources.ctes != NIL)
+	if (sources.ours || sources.ctes != NIL ||
+		(at->in_branch && !is_worth_its_cost(array, bifang_sources_are_small(&sources), at)))
 		return NULL;
 	values = at->pass->binding != NULL ? result_of(array, NIL, at) : NULL;
 	test = values != NULL ? bifang_list_as_constant(in, values) : NULL;
@@ -339,13 +409,20 @@ static Node *
 replace_in_query(Query *q, const Place *at)
 {
 	const BifangScope scope = {q, at->scope};
-	Place within = {at->pass, &scope, .in_from = true, .inlined_depth = at->inlined_depth};
+	Place within = {at->pass,
+					&scope,
+					.in_from = true,
+					.in_branch = at->in_branch ||
+								 (q->limitCount != NULL && bifang_row_count(q->limitCount) == 0),
+					.in_or = at->in_or,
+					.inlined_depth = at->inlined_depth};
 	List *targets = q->targetList;
 
 	if (has_fixed_set_key(q))
 		return (Node *) q;
 	if (at->pass->binding != NULL && within.inlined_depth < INLINED_DEPTH_MAX)
 		within.inlined_depth += inline_functions_in_from(q);
+	bifang_drop_unused_results(q);
 	q->targetList = NIL;
 	(void) query_tree_mutator(q, replace, &within, QTW_DONT_COPY_QUERY);
 	within.is_output = !at->in_from && (q->commandType != CMD_SELECT || q->rtable == NIL);
@@ -364,6 +441,7 @@ replace(Node *node, const Place *at)
 	CHECK_FOR_INTERRUPTS();
 	if (IsA(node, Query))
 		return replace_in_query((Query *) node, at);
+	below.in_branch |= IsA(node, CommonTableExpr) && ((CommonTableExpr *) node)->cterefcount == 0;
 	below.in_from &= !IsA(node, SubLink);
 	if (is_fixed(node))
 		return replace_fixed(node, &below);
@@ -377,7 +455,7 @@ replace(Node *node, const Place *at)
 		below.is_condition &= at->parent == NULL;
 		below.parent = node;
 	}
-	node = expression_tree_mutator(node, replace, &below);
+	node = replace_arguments(node, &below);
 	return may_hide_values(node) && at->inlined_depth < INLINED_DEPTH_MAX
 			   ? replace_in_function(node, at)
 			   : node;

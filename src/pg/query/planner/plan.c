@@ -59,6 +59,9 @@
 /* The rows that threads search for are no more than their queues hold. */
 #define SPARSE_ROWS_MAX 10000
 #define PATTERN_PART_MIN 0.05
+/* A generic plan serves a table this small, and equalities that leave so few rows. An empty table,
+ * which counts as one row, is about to grow. */
+#define SMALL_ROWS_MAX 1000
 #define LOOK_UP_ROWS_MAX 100
 
 typedef struct RelInfo
@@ -478,7 +481,8 @@ looks_up(PlannerInfo *root, RelOptInfo *rel, const List *clauses)
 	}
 	ask.rows =
 		rel->tuples * clauselist_selectivity(root, ask.pushed, (int) rel->relid, JOIN_INNER, NULL);
-	return ask.pushed != NIL && at_most_keys(rel, &ask) <= LOOK_UP_ROWS_MAX;
+	return (rel->tuples > 1 && rel->tuples <= SMALL_ROWS_MAX) ||
+		   (ask.pushed != NIL && at_most_keys(rel, &ask) <= LOOK_UP_ROWS_MAX);
 }
 
 static const PlannerInfo *

@@ -224,9 +224,6 @@ extern void bifang_rewrite_subqueries(const BifangScope *scope, BifangRewritePas
  */
 extern void bifang_filter_ctes(const BifangScope *scope, BifangRewritePass *pass);
 
-/* Replaces the unread results of the subqueries in FROM with NULL. See unused.c. */
-extern void bifang_drop_unused_results(Query *q);
-
 /* ---- subqueries of UPDATE and DELETE (changes.c) ---- */
 
 /* Is the query an UPDATE or DELETE whose targets are all our tables? */
@@ -239,11 +236,6 @@ extern Node *bifang_with_recheck(const Query *q, const Node *written, Node *join
 
 /* ---- finding the first rows before reading whole documents (first_rows.c) ---- */
 
-/*
- * Returns the value of a LIMIT or OFFSET: 0 without the clause, and PG_INT32_MAX if it is unknown,
- * NULL, negative or greater than that.
- */
-extern int64 bifang_row_count(Node *clause);
 /* True if the query returns whole JSON documents, with ORDER BY on a member and a LIMIT. */
 extern bool bifang_wants_first_documents(const Query *q);
 /*

@@ -112,6 +112,15 @@ may_select(const BifangNeededPrivileges *p)
 	return pg_attribute_aclcheck_all(p->relid, user, ACL_SELECT, how) == ACLCHECK_OK;
 }
 
+bool
+bifang_may_select_all(const PlannedStmt *stmt)
+{
+	bifang_foreach (BifangNeededPrivileges, needed, bifang_needed_privileges(stmt))
+		if (!may_select(needed))
+			return false;
+	return true;
+}
+
 PlannedStmt *
 bifang_plan_subqueries(Query *q, const BifangPlanner *planner, BifangPlanTest is_refused,
 					   bool *has_joined)
@@ -128,10 +137,8 @@ bifang_plan_subqueries(Query *q, const BifangPlanner *planner, BifangPlanTest is
 	joined = plan_form(&p, &all);
 	*has_joined = all.changed;
 	/* A join needs privileges also where the server would drop its subquery as unused. */
-	bifang_foreach (BifangNeededPrivileges, needed,
-					all.changed ? bifang_needed_privileges(joined) : NIL)
-		if (!may_select(needed))
-			return bifang_plan_with_nulls(planner, q);
+	if (all.changed && !bifang_may_select_all(joined))
+		return bifang_plan_with_nulls(planner, q);
 	if (all.factor == 0)
 		return joined;
 	plain = plan_form(&p, &(BifangRewritePass){.dares = false});

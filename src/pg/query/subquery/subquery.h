@@ -40,6 +40,7 @@
 #include "postgres.h"
 
 #include "nodes/parsenodes.h"
+#include "nodes/plannodes.h"
 
 /* Can an expression raise an error for some rows only? Columns of outer queries count too. */
 extern bool bifang_may_fail(Node *node, void *context);
@@ -58,5 +59,14 @@ extern bool bifang_fails_by_parameter(Node *node, void *context);
 extern Node *bifang_without_rechecks(Node *node, void *context);
 /* True if the entry is the generated subquery that supplies the candidate rows of a top-N join. */
 extern bool bifang_entry_has_candidates(const RangeTblEntry *rte);
+/* Replaces the unread results of the subqueries in FROM with NULL. See unused.c. */
+extern void bifang_drop_unused_results(Query *q);
+/* True if the privileges suffice for all columns that the plan reads. See plan.c. */
+extern bool bifang_may_select_all(const PlannedStmt *stmt);
+/*
+ * Returns the value of a LIMIT or OFFSET: 0 without the clause, and PG_INT32_MAX if it is unknown,
+ * NULL, negative or greater than that.
+ */
+extern int64 bifang_row_count(Node *clause);
 
 #endif

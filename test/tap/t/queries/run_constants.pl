@@ -74,6 +74,15 @@ like_the_heap($_) for
 like_the_heap('BEGIN; PREPARE p AS ' . sprintf($by_day, 'zone()') . q{; EXECUTE p; UPDATE prefs SET tz = 'America/Lima'; EXECUTE p; ROLLBACK}, 'each run has its own values');
 like_the_heap('BEGIN; DECLARE c CURSOR FOR ' . sprintf($by_day, '(SELECT tz FROM prefs)') . q{; UPDATE prefs SET tz = 'America/Lima'; FETCH ALL c; ROLLBACK}, 'a cursor has its snapshot');
 
+note('what the statement does not need');
+output_of(<<'SQL');
+CREATE FUNCTION loud() RETURNS int STABLE LANGUAGE plpgsql AS $$BEGIN RAISE WARNING 'called'; RETURN 1; END$$;
+CREATE VIEW shares AS SELECT id, k + (SELECT max(id) * loud() FROM l) AS share FROM l;
+SQL
+like(output_of('SELECT sum(share) FROM shares'), qr/called/x, 'a value that is needed makes itself heard');
+unlike(output_of($_), qr/called|ERROR/x, $_) for 'SELECT count(*) FROM shares', 'TABLE shares LIMIT 0', 'WITH unread AS (TABLE shares) SELECT sum(k) FROM l',
+	'SELECT sum(coalesce(k, loud())) FROM l', 'SELECT CASE WHEN sum(k) < 0 THEN loud() END FROM l';
+
 note('EXPLAIN');
 my $generic = 'SET plan_cache_mode = force_generic_plan;';
 my $by_unit = "$generic PREPARE p AS SELECT date_trunc(\$1, ts), count(*) FROM l GROUP BY 1;";
@@ -103,7 +112,7 @@ for my $column (qw(a b c d))
 	unlike(plan_of("SELECT min($column) FROM hashed", 'SET ROLE reader;'), qr/pepper|ERROR/x, 'that of a reader does not');
 }
 like(plan_of(sprintf($by_day, '(SELECT tz FROM zones)'), 'SET ROLE reader;'), qr/Tokyo/x, 'a view that the role may read is no secret');
-like(output_of('SET ROLE reader; SELECT min(id || (TABLE salts)) FROM l'), qr/permission\ denied/x, 'a subquery needs its privileges');
+like(output_of('SET ROLE reader; SELECT count(*) FROM l WHERE current_user IS NOT NULL OR id::text > (TABLE salts)'), qr/permission\ denied/x, 'a subquery needs its privileges, also where no row reaches it');
 
 note('cursors');
 my $sorted = 'CURSOR FOR SELECT k, sum(id) FROM @ GROUP BY 1 ORDER BY 2 DESC';
