@@ -3,7 +3,7 @@
  * README.md.
  *
  *   replan.c (the hooks) --> parameters.c
- *                       '--> values.c --> lists.c, evaluate.c --> visibility.c
+ *                       '--> values.c --> fixed.c, lists.c, evaluate.c --> visibility.c
  */
 #ifndef BIFANG_PG_QUERY_BINDING_INTERNAL_H
 #define BIFANG_PG_QUERY_BINDING_INTERNAL_H
@@ -38,6 +38,19 @@ extern bool bifang_bind_parameters(Query *q, ParamListInfo params, uint16 flags)
 extern bool bifang_has_open_values(Query *q);
 /* Replaces them by constants, in place. Returns true if that is worth a new plan. */
 extern bool bifang_bind_values(Query *q, BifangRunStart *b);
+
+/* ---- fixed.c ---- */
+
+/* False if the statement may change a setting or get a newer snapshot while it runs. */
+extern bool bifang_keeps_values_fixed(Query *statement);
+/* True if the subquery gives the same rows when it runs as a statement of its own. */
+extern bool bifang_subquery_stands_alone(Node *subquery);
+/* False for a list, and for the other nodes that only hold expressions. */
+extern bool bifang_is_expression(const Node *node);
+/* True for an expression without columns and volatile functions, whose value a Const can hold. */
+extern bool bifang_is_fixed(Node *node);
+/* True if a key of grouping sets has no column. It is NULL in subtotals, and so is not fixed. */
+extern bool bifang_has_fixed_set_key(const Query *q);
 
 /* ---- lists.c ---- */
 

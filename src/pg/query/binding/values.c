@@ -53,113 +53,6 @@ typedef struct Place
 
 static Node *replace(Node *node, const Place *at);
 
-/* ---- what is fixed ---- */
-
-static bool
-may_change_settings(Oid function, void *context)
-{
-	return func_volatile(function) == PROVOLATILE_VOLATILE && !bifang_is_generator(function);
-}
-
-/* A statement that changes or locks rows may get a newer snapshot after a wait. */
-static bool
-unsettles_values(Node *node, void *context)
-{
-	Query *q = (Query *) node;
-
-	if (node == NULL)
-		return false;
-	if (!IsA(node, Query))
-		return check_functions_in_node(node, may_change_settings, NULL) ||
-			   expression_tree_walker(node, unsettles_values, NULL);
-	return (q->commandType != CMD_SELECT && q->commandType != CMD_INSERT) || q->rowMarks != NIL ||
-		   q->onConflict != NULL || q->hasModifyingCTE ||
-		   query_tree_walker(q, unsettles_values, NULL, 0);
-}
-
-/* Can a subquery that is `*depth` levels down give other rows when it runs on its own? */
-static bool
-needs_its_statement(Node *node, const Index *depth)
-{
-	Query *q = (Query *) node;
-
-	if (node == NULL)
-		return false;
-	if (IsA(node, Query))
-		return q->hasRecursive ||
-			   query_tree_walker(q, needs_its_statement, &(Index){*depth + 1}, 0);
-	return (IsA(node, Var) && ((Var *) node)->varlevelsup >= *depth) ||
-		   (IsA(node, Param) && ((Param *) node)->paramkind == PARAM_EXTERN) ||
-		   IsA(node, TableSampleClause) ||
-		   expression_tree_walker(node, needs_its_statement, (void *) depth);
-}
-
-static bool
-stands_alone(Node *subquery)
-{
-	return !needs_its_statement(subquery, &(Index){0}) && !contain_volatile_functions(subquery);
-}
-
-static bool
-varies(Node *node, void *context)
-{
-	const SubLink *link = (const SubLink *) node;
-
-	switch (node == NULL ? T_Const : nodeTag(node))
-	{
-		case T_Const:
-		case T_SQLValueFunction: return false;
-		case T_SubLink:
-			return (link->subLinkType != EXPR_SUBLINK && link->subLinkType != ARRAY_SUBLINK &&
-					link->subLinkType != EXISTS_SUBLINK) ||
-				   !stands_alone(link->subselect);
-		case T_List:
-		case T_NamedArgExpr:
-		case T_FuncExpr:
-		case T_OpExpr:
-		case T_DistinctExpr:
-		case T_NullIfExpr:
-		case T_ScalarArrayOpExpr:
-		case T_BoolExpr:
-		case T_NullTest:
-		case T_BooleanTest:
-		case T_CaseExpr:
-		case T_CoalesceExpr:
-		case T_MinMaxExpr:
-		case T_ArrayExpr:
-		case T_FieldSelect:
-		case T_RelabelType:
-		case T_CoerceViaIO:
-		case T_CoerceToDomain:
-		case T_CollateExpr: return expression_tree_walker(node, varies, NULL);
-		default: return true;
-	}
-}
-
-static bool
-is_expression(const Node *node)
-{
-	return !IsA(node, List) && !IsA(node, NamedArgExpr) && !IsA(node, CaseWhen) &&
-		   !IsA(node, TargetEntry) && !IsA(node, FromExpr) && !IsA(node, JoinExpr);
-}
-
-static bool
-is_fixed(Node *node)
-{
-	return is_expression(node) && !varies(node, NULL) && !expression_returns_set(node) &&
-		   !contain_volatile_functions(node) && !type_is_rowtype(exprType(node));
-}
-
-/* A subtotal has NULL for its key, so an expression over a fixed key is not fixed. */
-static bool
-has_fixed_set_key(const Query *q)
-{
-	bifang_foreach_node (SortGroupClause, key, q->groupingSets != NIL ? q->groupClause : NIL)
-		if (!contain_vars_of_level(get_sortgroupclause_expr(key, q->targetList), 0))
-			return true;
-	return false;
-}
-
 /* ---- where a constant gains ---- */
 
 static bool
@@ -254,7 +147,7 @@ may_run_early(Node *value, const BifangSources *sources, const Place *at)
 		return false;
 	bifang_foreach (const CommonTableExpr, cte, sources->ctes)
 	{
-		if (cte->cterecursive || !stands_alone(cte->ctequery))
+		if (cte->cterecursive || !bifang_subquery_stands_alone(cte->ctequery))
 			return false;
 		if (cte->cterefcount > 1 && !is_small)
 			shared = (Query *) cte->ctequery;
@@ -346,7 +239,7 @@ replace_list(const SubLink *in, const Place *at)
 	const Const *values;
 	Expr *test;
 
-	if (array == NULL || !is_fixed(array))
+	if (array == NULL || !bifang_is_fixed(array))
 		return NULL;
 	sources = bifang_sources_of_expression(array, at->scope);
 	if (sources.ours || sources.ctes != NIL ||
@@ -418,7 +311,7 @@ replace_in_query(Query *q, const Place *at)
 					.inlined_depth = at->inlined_depth};
 	List *targets = q->targetList;
 
-	if (has_fixed_set_key(q))
+	if (bifang_has_fixed_set_key(q))
 		return (Node *) q;
 	if (at->pass->binding != NULL && within.inlined_depth < INLINED_DEPTH_MAX)
 		within.inlined_depth += inline_functions_in_from(q);
@@ -443,14 +336,14 @@ replace(Node *node, const Place *at)
 		return replace_in_query((Query *) node, at);
 	below.in_branch |= IsA(node, CommonTableExpr) && ((CommonTableExpr *) node)->cterefcount == 0;
 	below.in_from &= !IsA(node, SubLink);
-	if (is_fixed(node))
+	if (bifang_is_fixed(node))
 		return replace_fixed(node, &below);
 	test = IsA(node, SubLink) ? replace_list((SubLink *) node, at) : NULL;
 	if (test != NULL)
 		return test;
 	if (IsA(node, FromExpr))
 		below.is_condition = true;
-	else if (is_expression(node) && !(is_andclause(node) && at->parent == NULL))
+	else if (bifang_is_expression(node) && !(is_andclause(node) && at->parent == NULL))
 	{
 		below.is_condition &= at->parent == NULL;
 		below.parent = node;
@@ -466,7 +359,7 @@ bifang_bind_values(Query *q, BifangRunStart *b)
 {
 	Pass pass = {b};
 
-	if (!unsettles_values((Node *) q, NULL))
+	if (bifang_keeps_values_fixed(q))
 		(void) replace((Node *) q, &(Place){&pass});
 	return pass.is_worth_a_plan;
 }
