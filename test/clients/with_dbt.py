@@ -65,7 +65,7 @@ def main(folder: Path) -> None:
     for project in projects:
         project.create()
     heap.edit("history", "bifang.set_partitioning", "concat")
-    write(with_macros.folder / "macros/bifang.sql", (HERE / "dbt_macros_0.5.sql").read_text())
+    write(with_macros.folder / "macros/bifang.sql", (HERE / "../../docs/dbt/bifang.sql").read_text())
 
     def build(what: str, *arguments: str) -> None:
         heap.dbt("build", *arguments)
