@@ -19,8 +19,9 @@ typedef struct BifangRunStart
 {
 	const QueryDesc *run;
 	int planner_options;
-	bool only_explains; /* EXPLAIN without ANALYZE */
-	List *explained;	/* String *: the plans of the subqueries that have run, for EXPLAIN */
+	bool only_explains;	  /* EXPLAIN without ANALYZE */
+	bool uses_subqueries; /* the first plan may read the result of a subquery */
+	List *explained;	  /* String *: the plans of the subqueries that have run, for EXPLAIN */
 } BifangRunStart;
 
 /* ---- parameters.c ---- */

@@ -151,6 +151,9 @@ bifang_binding_plan(const QueryDesc *run, int eflags)
 					linitial(kept)};
 	List **explained;
 
+	bifang_foreach (const Plan, plan, nodes_of(run->plannedstmt))
+		r.binding.uses_subqueries |=
+			bifang_has_parameter((Node *) bifang_plan_expressions(plan), PARAM_EXEC);
 	if ((eflags & EXEC_FLAG_BACKWARD) != 0)
 		r.binding.planner_options |= CURSOR_OPT_SCROLL;
 	bifang_pins_begin(run->snapshot, CurrentMemoryContext);

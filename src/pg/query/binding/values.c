@@ -131,6 +131,8 @@ is_worth_its_cost(Node *value, bool is_small, const Place *at)
 		return true;
 	if (at->in_branch || bifang_is_evaluating())
 		return false;
+	if (at->pass->binding != NULL && !at->pass->binding->uses_subqueries)
+		return is_small;
 	return is_small ||
 		   (!at->in_or && is_row_argument(at) && bifang_sources_of(at->scope, false).ours);
 }
@@ -207,7 +209,8 @@ replace_arguments(Node *node, const Place *at)
 {
 	Arms arms = {first_arm(node), at, *at};
 
-	if (arms.first != NULL)
+	/* A subtotal has NULL only in the exact copies of its key, so no branch may differ from it. */
+	if (arms.first != NULL && at->scope->query->groupingSets == NIL)
 		*(is_orclause(node) ? &arms.later.in_or : &arms.later.in_branch) = true;
 	return expression_tree_mutator(node, replace_arm, &arms);
 }
@@ -229,6 +232,12 @@ replace_fixed(Node *value, const Place *at)
 	return result != NULL ? copyObjectImpl(result) : value;
 }
 
+static bool
+ends_at_limit(const Query *q)
+{
+	return !q->hasAggs && !q->hasWindowFuncs && q->sortClause == NIL && q->setOperations == NULL;
+}
+
 /* Returns NULL if the list stays a subquery. A whole condition of WHERE becomes a join instead, and
  * a list from a lake table is too costly to be read twice. */
 static Node *
@@ -242,8 +251,10 @@ replace_list(const SubLink *in, const Place *at)
 	if (array == NULL || !bifang_is_fixed(array))
 		return NULL;
 	sources = bifang_sources_of_expression(array, at->scope);
-	if (sources.ours || sources.ctes != NIL ||
-		(at->in_branch && !is_worth_its_cost(array, bifang_sources_are_small(&sources), at)))
+	if (sources.ours || sources.ctes != NIL || !is_worth_its_cost(array, true, at))
+		return NULL;
+	if (!bifang_sources_are_small(&sources) &&
+		(at->in_branch || !ends_at_limit((Query *) in->subselect)))
 		return NULL;
 	values = at->pass->binding != NULL ? result_of(array, NIL, at) : NULL;
 	test = values != NULL ? bifang_list_as_constant(in, values) : NULL;
@@ -298,17 +309,25 @@ inline_functions_in_from(const Query *q)
 	return has_inlined;
 }
 
+/* Tools ask for a view's columns with LIMIT 0 or WHERE 1 = 0. Only a run can take back an error. */
+static bool
+returns_nothing(const Query *q, const Pass *pass)
+{
+	bifang_foreach (Node, condition,
+					pass->binding != NULL ? make_ands_implicit((Expr *) q->jointree->quals) : NIL)
+		if (!checkExprHasSubLink(condition) && bifang_is_fixed(condition) &&
+			equal(eval_const_expressions(NULL, condition), makeBoolConst(false, false)))
+			return true;
+	return q->limitCount != NULL && bifang_row_count(q->limitCount) == 0;
+}
+
 static Node *
 replace_in_query(Query *q, const Place *at)
 {
 	const BifangScope scope = {q, at->scope};
-	Place within = {at->pass,
-					&scope,
-					.in_from = true,
-					.in_branch = at->in_branch ||
-								 (q->limitCount != NULL && bifang_row_count(q->limitCount) == 0),
-					.in_or = at->in_or,
-					.inlined_depth = at->inlined_depth};
+	Place within = {at->pass,			&scope,
+					.in_from = true,	.in_branch = at->in_branch || returns_nothing(q, at->pass),
+					.in_or = at->in_or, .inlined_depth = at->inlined_depth};
 	List *targets = q->targetList;
 
 	if (bifang_has_fixed_set_key(q))

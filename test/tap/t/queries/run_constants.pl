@@ -69,6 +69,7 @@ like_the_heap($_) for
 	'SELECT count(DISTINCT k + drawn()) > 1000 FROM @',
 	q{SELECT count(DISTINCT set_config('app.tz', k::text, true) || current_setting('app.tz')), min(current_setting('app.tz') || k) FROM @},
 	q{SELECT coalesce(zone(), 'all'), count(*) FROM @ GROUP BY ROLLUP (zone()) ORDER BY 1},
+	'SELECT CASE WHEN count(*) > 0 THEN k / length(zone()) END, count(*) FROM @ GROUP BY ROLLUP (k / length(zone())) ORDER BY 1',
 	'WITH r AS (SELECT random() AS x) SELECT bool_and(id * (SELECT x FROM r) = id * x) FROM @, r',
 	q{SELECT count(*) FROM @ t WHERE 'all'::text = 'all' OR EXISTS (SELECT FROM @ u WHERE u.id = t.k AND u.k = 'all'::text::int)};
 like_the_heap('BEGIN; PREPARE p AS ' . sprintf($by_day, 'zone()') . q{; EXECUTE p; UPDATE prefs SET tz = 'America/Lima'; EXECUTE p; ROLLBACK}, 'each run has its own values');
@@ -76,11 +77,12 @@ like_the_heap('BEGIN; DECLARE c CURSOR FOR ' . sprintf($by_day, '(SELECT tz FROM
 
 note('what the statement does not need');
 output_of(<<'SQL');
-CREATE FUNCTION loud() RETURNS int STABLE LANGUAGE plpgsql AS $$BEGIN RAISE WARNING 'called'; RETURN 1; END$$;
-CREATE VIEW shares AS SELECT id, k + (SELECT max(id) * loud() FROM l) AS share FROM l;
+CREATE FUNCTION loud(int = 0) RETURNS int STABLE LANGUAGE plpgsql AS $$BEGIN RAISE WARNING 'called'; RETURN 1; END$$;
+CREATE VIEW shares AS SELECT id, k + (SELECT loud(max(id)) FROM l) AS share FROM l;
 SQL
 like(output_of('SELECT sum(share) FROM shares'), qr/called/x, 'a value that is needed makes itself heard');
 unlike(output_of($_), qr/called|ERROR/x, $_) for 'SELECT count(*) FROM shares', 'TABLE shares LIMIT 0', 'WITH unread AS (TABLE shares) SELECT sum(k) FROM l',
+	'SELECT * FROM shares WHERE 1 = 0', 'WITH s AS (TABLE shares) SELECT count(*) FROM s', 'SELECT count(*) FROM l WHERE k >= 0 OR id IN (SELECT loud(max(id)) FROM h)',
 	'SELECT sum(coalesce(k, loud())) FROM l', 'SELECT CASE WHEN sum(k) < 0 THEN loud() END FROM l';
 
 note('EXPLAIN');
