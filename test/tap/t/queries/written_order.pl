@@ -43,6 +43,7 @@ my @cases = (
 	[ 'SELECT v.id FROM orders o JOIN latest v USING (id) WHERE v.amount > 3 LIMIT 2', 'VALUES (20000), (19999)' ],
 	[ 'SELECT v.id FROM latest v LEFT JOIN h unread USING (id) LIMIT 1', 'SELECT 20000' ],
 	[ "SELECT s.id FROM (TABLE h ORDER BY id DESC) s $extended LIMIT 90", "SELECT s.id FROM h s $extended ORDER BY 1 DESC LIMIT 90" ],
+	[ 'SELECT s.id FROM (TABLE h ORDER BY id DESC) s LEFT JOIN orders o ON o.id = s.id AND o.id % 1 = 0 LIMIT 90', 'SELECT id FROM h ORDER BY 1 DESC LIMIT 90' ],
 	[ 'SELECT score FROM best b LEFT JOIN orders ON customer = b.id AND amount < 3', 'SELECT score FROM customers b LEFT JOIN h ON customer = b.id AND amount < 3 ORDER BY 1 DESC' ],
 	[ "SELECT id, n FROM latest, unnest(ARRAY[amount, -1, id]) n WHERE $good AND n NOT IN (SELECT id FROM customers WHERE id < 9) LIMIT 90",
 		"SELECT id, n FROM h, unnest(ARRAY[amount, -1, id]) WITH ORDINALITY n WHERE $good AND n NOT BETWEEN 1 AND 8 ORDER BY id DESC, ordinality LIMIT 90" ],

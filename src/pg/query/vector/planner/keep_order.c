@@ -224,6 +224,25 @@ lifts_sort(const Order *o)
 	return o->columns != NIL && bifang_rel_reads_ours(o->root, o->leader);
 }
 
+static bool
+fits_in_memory(const Path *hashed, double rows)
+{
+	return rows * (hashed->pathtarget->width + HASHED_ROW_BYTES) <=
+		   (double) get_hash_memory_limit();
+}
+
+/* On vectors, a left join keeps the order only if its keys alone pair a row with at most one. */
+static bool
+pairs_in_place(const Order *o, const HashPath *hash)
+{
+	const JoinPath *join = &hash->jpath;
+
+	return list_difference_ptr(join->joinrestrictinfo, hash->path_hashclauses) == NIL &&
+		   innerrel_is_unique(o->root, join->path.parent->relids,
+							  join->outerjoinpath->parent->relids, join->innerjoinpath->parent,
+							  JOIN_LEFT, join->joinrestrictinfo, false);
+}
+
 /* A query for the first rows of an index must not read all of them. A hash join that fits in
  * memory can keep their order. */
 static bool
@@ -236,11 +255,13 @@ may_stream(const Order *o, const Path *path)
 		o->root->tuple_fraction <= 0 || join->outerjoinpath->rows < STREAMED_ROWS_MIN)
 		return false;
 	inner = join->innerjoinpath;
-	if (inner->rows * (inner->pathtarget->width + HASHED_ROW_BYTES) >
-		(double) get_hash_memory_limit())
-		return false;
-	return join->jointype == JOIN_INNER || join->jointype == JOIN_LEFT ||
-		   join->jointype == JOIN_SEMI || join->jointype == JOIN_ANTI;
+	/* The executor's join would spill and lose the order, so no estimate of a filter counts. */
+	if (join->jointype == JOIN_LEFT && !pairs_in_place(o, (const HashPath *) path))
+		return inner->parent->rtekind == RTE_RELATION &&
+			   fits_in_memory(inner, inner->parent->tuples);
+	return fits_in_memory(inner, inner->rows) &&
+		   (join->jointype == JOIN_INNER || join->jointype == JOIN_LEFT ||
+			join->jointype == JOIN_SEMI || join->jointype == JOIN_ANTI);
 }
 
 static void
@@ -251,9 +272,7 @@ mark_as_ordered(const Order *o, HashPath *hash)
 	hash->path_hashclauses = lappend(list_copy(hash->path_hashclauses),
 									 bifang_true_hash_clause(bifang_ordered_join_marker()));
 	if (join->jointype == JOIN_LEFT)
-		join->inner_unique = innerrel_is_unique(
-			o->root, join->path.parent->relids, join->outerjoinpath->parent->relids,
-			join->innerjoinpath->parent, JOIN_LEFT, join->joinrestrictinfo, false);
+		join->inner_unique = pairs_in_place(o, hash);
 }
 
 /* Returns a path with the same rows, in the leading relation's order. */
