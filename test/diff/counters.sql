@@ -87,12 +87,12 @@ BEGIN
 END$$;
 
 -- The same holds if each value comes from a stable function or from a subquery. coalesce() keeps ANY from taking the subquery for a list.
--- A look-up keeps its generic plan, whose scan computes no such value under OR.
+-- Tables this small keep their generic plan, whose scan computes no such value under OR. tap/t/queries/ways.pl has a larger one.
 CREATE FUNCTION cnt.without_constants(t text, statement text, types text, arguments text, expected jsonb, often boolean) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
 	PERFORM cnt.prepared(t, statement, types, arguments, expected, often);
 	PERFORM cnt.prepared(t, regexp_replace(statement, '\$\d+', form, 'g'), types, arguments, expected, false)
-		FROM unnest(ARRAY['cnt.stable(\&)', 'coalesce((SELECT \&))']) form WHERE statement !~ ' OR |NOT \(.* AND ' OR statement !~ ' = ';
+		FROM unnest(ARRAY['cnt.stable(\&)', 'coalesce((SELECT \&))']) form WHERE statement !~ ' OR |NOT \(.* AND ';
 END$$;
 
 -- Files of a lake table. `bounds`, `part`, `either`: conditions over its units.

@@ -27,7 +27,7 @@ my @keys = (
 	'width_bucket(amount, 0, 500, 10)', q{note ~ '^b'}, q{split_part(note, '-', 2)}, q{doc ->> 'a'}, q{CASE WHEN amount > 99.5 THEN 'a' ELSE kind END});
 my @conditions = (
 	q{ts >= '2026-02-20'}, q{ts::date BETWEEN '2026-02-01' AND '2026-02-10'}, q{ts >= timestamptz '2026-03-20' - interval '7 days'},
-	q{date_trunc('day', ts) = '2026-03-01'}, q{kind = 'buy' AND amount > 20}, 'shop IN (1, 5, 9, 13)', q{note LIKE '%-3-%'});
+	q{date_trunc('day', ts) = '2026-03-01'}, q{kind = 'buy' AND amount > 20}, 'shop IN (1, 5, 9, 13)', q{note LIKE '%-3-%'}, q{id < 900 OR ts >= '2026-03-20'});
 my @aggregates = (
 	(map { "SELECT $_, count(*), sum(amount) FROM sales GROUP BY 1 ORDER BY 1" } @keys),
 	(map { "SELECT kind, count(*), sum(amount) FROM sales WHERE $_ GROUP BY 1 ORDER BY 1" } @conditions),
