@@ -12,27 +12,6 @@
 #include "executor/executor.h"
 
 #include "pg/query/subquery/sources.h"
-#include "pg/server/lists.h"
-
-Plan *
-bifang_material_over(Plan *plan)
-{
-	Plan *material = &makeNode(Material)->plan;
-
-	material->lefttree = plan;
-	material->startup_cost = plan->startup_cost;
-	material->total_cost = plan->total_cost;
-	material->plan_rows = plan->plan_rows;
-	material->plan_width = plan->plan_width;
-	bifang_foreach_node (TargetEntry, below, plan->targetlist)
-	{
-		TargetEntry *column = flatCopyTargetEntry(below);
-
-		column->expr = (Expr *) makeVarFromTargetEntry(OUTER_VAR, below);
-		material->targetlist = lappend(material->targetlist, column);
-	}
-	return material;
-}
 
 static bool
 may_go_back(const PlannedStmt *stmt)

@@ -41,7 +41,7 @@ struct BifangTopNode
  * statement.c.
  */
 extern BifangStatement *bifang_statement_new(PlannedStmt *stmt);
-/* Returns a Material over the top of a finished plan, which can then go back. See cursor.c. */
+/* Returns a Material over the top of a finished plan, which can then go back. See rewrite.c. */
 extern Plan *bifang_material_over(Plan *plan);
 /* Returns the JIT flags that the cost of the plan's non-vectorized part justifies. See jit.c. */
 extern int bifang_jit_flags(const PlannedStmt *stmt);

@@ -298,6 +298,26 @@ rewrite(Plan *plan, BifangNodeDemands place)
 	return plan;
 }
 
+Plan *
+bifang_material_over(Plan *plan)
+{
+	Plan *material = &makeNode(Material)->plan;
+
+	material->lefttree = plan;
+	material->startup_cost = plan->startup_cost;
+	material->total_cost = plan->total_cost;
+	material->plan_rows = plan->plan_rows;
+	material->plan_width = plan->plan_width;
+	bifang_foreach_node (TargetEntry, below, plan->targetlist)
+	{
+		TargetEntry *column = flatCopyTargetEntry(below);
+
+		column->expr = (Expr *) makeVarFromTargetEntry(OUTER_VAR, below);
+		material->targetlist = lappend(material->targetlist, column);
+	}
+	return material;
+}
+
 /* A CTE comes before the subplans that read it. Parallel workers get the safe ones as they are. */
 static void
 rewrite_statement(PlannedStmt *stmt, bool scrolls)
