@@ -379,7 +379,7 @@ bifang_bind_values(Query *q, BifangRunStart *b)
 	Pass pass = {b};
 
 	if (bifang_keeps_values_fixed(q))
-		(void) replace((Node *) q, &(Place){&pass});
+		(void) replace_in_query(q, &(Place){&pass});
 	return pass.is_worth_a_plan;
 }
 
