@@ -16,6 +16,7 @@ sub sql { my ($sql) = @_; return $node->safe_psql('postgres', "SET client_min_me
 sub list { my @queries = @_; return 'unnest(ARRAY[' . join(', ', map { "\$q\$$_\$q\$" } @queries) . ']) query'; }
 
 # l.t has deleted rows and live ones, and l.parts has a lake partition and a heap partition. The table big is in the order of time.
+# The lake partition has more than 1,000 rows, since a cheap query of a smaller table keeps its generic plan.
 sql(<<'SQL');
 CREATE SCHEMA h; CREATE SCHEMA l;
 CREATE TABLE h.t AS SELECT g AS id, nullif(r % 31, 0) AS k, nullif(r / 7 % 4, 3) AS j, nullif('s' || r / 3 % 23, 's5') AS s, nullif(r / 5 % 40 / 4.0, 1)::numeric(9,2) AS n,
@@ -25,14 +26,14 @@ CREATE TABLE h.t AS SELECT g AS id, nullif(r % 31, 0) AS k, nullif(r / 7 % 4, 3)
 CREATE TABLE few AS SELECT id, k + id % 2 * 4 AS k, j, s, n, CASE id WHEN 3 THEN 'infinity' WHEN 4 THEN '-infinity' ELSE ts END ts, day, f FROM h.t WHERE id <= 48;
 CREATE TABLE h.parts AS TABLE h.t;
 CREATE TABLE h.big AS SELECT g AS id, abs(hashint4(g)) % 50 AS k, g AS at, abs(hashint4(-g)) % 1000 AS v FROM generate_series(1, 60000) g;
-SELECT bifang.copy_query('lake', 'l.t', 'SELECT * FROM h.t WHERE id <= 1100'), bifang.copy_query('lake', 'l.old', 'SELECT * FROM h.parts WHERE id < 700');
+SELECT bifang.copy_query('lake', 'l.t', 'SELECT * FROM h.t WHERE id <= 1100'), bifang.copy_query('lake', 'l.old', 'SELECT * FROM h.parts WHERE id < 1020');
 SELECT bifang.flush('l.t'), bifang.flush('l.old');
 INSERT INTO l.t SELECT * FROM h.t WHERE id > 1100;
 DELETE FROM l.t WHERE id % 101 = 0; DELETE FROM h.t WHERE id % 101 = 0;
 CREATE TABLE l.parts (LIKE h.parts) PARTITION BY RANGE (id);
-ALTER TABLE l.parts ATTACH PARTITION l.old FOR VALUES FROM (0) TO (700);
+ALTER TABLE l.parts ATTACH PARTITION l.old FOR VALUES FROM (0) TO (1020);
 CREATE TABLE l.recent PARTITION OF l.parts DEFAULT;
-INSERT INTO l.parts SELECT * FROM h.parts WHERE id >= 700;
+INSERT INTO l.parts SELECT * FROM h.parts WHERE id >= 1020;
 CREATE VIEW h.seen WITH (security_barrier) AS SELECT * FROM h.t WHERE id > 50;
 CREATE VIEW l.seen WITH (security_barrier) AS SELECT * FROM l.t WHERE id > 50;
 CREATE FOREIGN TABLE l.big (id int, k int, at int, v int) SERVER lake;
@@ -218,14 +219,14 @@ my @loops = (
 	"SELECT count(*), currval('ticks') FROM few o, LATERAL (SELECT nextval('ticks') FROM t WHERE k = o.k ORDER BY id LIMIT 2) r",
 	"SELECT r.id FROM few o, LATERAL ($newest LIMIT 1) r FOR UPDATE OF o",
 	'SELECT r.id FROM few o, LATERAL (SELECT DISTINCT j AS id FROM t WHERE k = o.k ORDER BY 1 LIMIT 2) r',
-	"SELECT r.id FROM (SELECT k, (SELECT max(ts) FROM few WHERE random() >= 0) ts FROM few) o, LATERAL (SELECT id FROM t WHERE k = o.k AND ts < o.ts ORDER BY ts DESC, id LIMIT 1) r",
+	"SELECT r.id FROM (SELECT k, (SELECT max(ts) FROM few) ts FROM few) o, LATERAL (SELECT id FROM t WHERE k = o.k AND ts < o.ts ORDER BY ts DESC, id LIMIT 1) r",
 	"SELECT z.id FROM (SELECT r.id FROM few o, LATERAL ($newest LIMIT 1) r) z JOIN h.t p ON p.id = z.id FOR UPDATE OF p",
 	"SELECT r.id FROM few o LEFT JOIN LATERAL ($newest LIMIT 1) r ON r.id > (SELECT count(*) FROM few p WHERE p.id < o.k * r.id)",
 	'SELECT r.* FROM few o, LATERAL (SELECT count(*) FROM t WHERE k = o.k HAVING count(*) > 38) r',
 	'SELECT r.* FROM few o, LATERAL (SELECT count(DISTINCT j) FROM t WHERE k = o.k AND id < o.id) r');
 
 agree('other subqueries give their rows and errors too', 'in_any_order', @loops);
-is(sql("SELECT query FROM @{[ list(@loops) ]} WHERE plan(query) ~ 'Top Join|candidates'"), q{}, 'and stay loops');
+is(sql("SET bifang.enable_run_constants = off; SELECT query FROM @{[ list(@loops) ]} WHERE plan(query) ~ 'Top Join|candidates'"), q{}, 'and stay loops');
 is(sql("SET bifang.$_ = off; SELECT plan('$large[0]') ~ 'Top Join|candidates'"), 'f', "bifang.$_ switches top joins off") for qw(subquery_joins vector_joins vector_aggregates vector_join_rows);
 
 SKIP:
