@@ -8,10 +8,13 @@ use Lake;
 
 rows_in_files();
 
-# Room for some hundred locks altogether.
-my $node = new_lake('scale', 'bifang.garbage_grace' => 0, fsync => 'off', max_connections => 10, max_locks_per_transaction => 10, max_worker_processes => 1,
+my $node = new_lake('scale', 'bifang.garbage_grace' => 0, fsync => 'off', max_connections => 10, max_worker_processes => 1,
 	max_wal_senders => 0, autovacuum => 'off', max_prepared_transactions => 0);
 my $ledgers = 1500;
+
+# Room for some hundred locks altogether. CREATE EXTENSION needs more, since it locks what it creates.
+$node->append_conf('postgresql.conf', 'max_locks_per_transaction = 10');
+$node->restart;
 
 sub sql { return $node->safe_psql('postgres', shift) }
 
