@@ -210,6 +210,7 @@ agree('no expression fails for a row that the subquery would not have met', 'in_
 	'SELECT r.* FROM (VALUES (98), (99)) o (k) LEFT JOIN LATERAL (SELECT 1 / (o.k - 99) FROM t WHERE k = o.k ORDER BY id LIMIT 1) r ON true',
 	'SELECT (SELECT 1 / (o.k - 99) FROM t WHERE k = o.k ORDER BY id LIMIT 1) FROM (VALUES (98), (99)) o (k)');
 
+my $bounded = 'SELECT r.id FROM (SELECT k, (SELECT max(ts) FROM few) ts FROM few) o, LATERAL (SELECT id FROM t WHERE k = o.k AND ts < o.ts ORDER BY ts DESC, id LIMIT 1) r';
 my @loops = (
 	(map { "SELECT r.id FROM few o, LATERAL ($newest $_) r" } 'LIMIT 0', 'LIMIT NULL', 'LIMIT -1', 'LIMIT o.j', 'LIMIT 5000', 'OFFSET 2', 'LIMIT 1 OFFSET -1'),
 	"SELECT ($newest LIMIT 2) FROM few o",
@@ -219,14 +220,15 @@ my @loops = (
 	"SELECT count(*), currval('ticks') FROM few o, LATERAL (SELECT nextval('ticks') FROM t WHERE k = o.k ORDER BY id LIMIT 2) r",
 	"SELECT r.id FROM few o, LATERAL ($newest LIMIT 1) r FOR UPDATE OF o",
 	'SELECT r.id FROM few o, LATERAL (SELECT DISTINCT j AS id FROM t WHERE k = o.k ORDER BY 1 LIMIT 2) r',
-	"SELECT r.id FROM (SELECT k, (SELECT max(ts) FROM few) ts FROM few) o, LATERAL (SELECT id FROM t WHERE k = o.k AND ts < o.ts ORDER BY ts DESC, id LIMIT 1) r",
 	"SELECT z.id FROM (SELECT r.id FROM few o, LATERAL ($newest LIMIT 1) r) z JOIN h.t p ON p.id = z.id FOR UPDATE OF p",
 	"SELECT r.id FROM few o LEFT JOIN LATERAL ($newest LIMIT 1) r ON r.id > (SELECT count(*) FROM few p WHERE p.id < o.k * r.id)",
 	'SELECT r.* FROM few o, LATERAL (SELECT count(*) FROM t WHERE k = o.k HAVING count(*) > 38) r',
 	'SELECT r.* FROM few o, LATERAL (SELECT count(DISTINCT j) FROM t WHERE k = o.k AND id < o.id) r');
 
-agree('other subqueries give their rows and errors too', 'in_any_order', @loops);
-is(sql("SET bifang.enable_run_constants = off; SELECT query FROM @{[ list(@loops) ]} WHERE plan(query) ~ 'Top Join|candidates'"), q{}, 'and stay loops');
+agree('other subqueries give their rows and errors too', 'in_any_order', @loops, $bounded);
+is(sql("SELECT query FROM @{[ list(@loops) ]} WHERE plan(query) ~ 'Top Join|candidates'"), q{}, 'and stay loops');
+like(sql("SELECT plan('$bounded')"), qr/Vector\ Top\ Join/x, 'a bound from an uncorrelated subquery allows a top join');
+unlike(sql("SET bifang.enable_run_constants = off; SELECT plan('$bounded')"), qr/Top\ Join|candidates/x, '... but only as a constant');
 is(sql("SET bifang.$_ = off; SELECT plan('$large[0]') ~ 'Top Join|candidates'"), 'f', "bifang.$_ switches top joins off") for qw(subquery_joins vector_joins vector_aggregates vector_join_rows);
 
 SKIP:
