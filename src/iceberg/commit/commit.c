@@ -280,8 +280,7 @@ bfi_commit_write_list(BfiCommit *c, BfiListEntry *entries, int32_t n, int64_t id
 	BfView bytes;
 
 	BF_ASSERT(id > 0 && id != parent_id &&
-			  (sequence_number > c->table->metadata->last_sequence_number ||
-			   bfi_commit_replaces_head(c)));
+			  sequence_number > c->table->metadata->last_sequence_number);
 	c->first_row_id = c->next_row_id;
 	if (header.format_version == 3 && id == c->main_id)
 		BF_TRY(give_row_ids(c, entries, n, err));
@@ -455,7 +454,7 @@ bfi_commit_add_snapshot(BfiCommit *c, const char *ref_name, int64_t id, int64_t 
 {
 	json_t *list, *refs, *ref, *snapshot = json_pack("{}");
 
-	BF_ASSERT(bf_ice_snapshot(c->table->metadata, id) == NULL || bfi_commit_replaces_head(c));
+	BF_ASSERT(bf_ice_snapshot(c->table->metadata, id) == NULL);
 	BF_TRY(bfi_json_child(c->root, "snapshots", true, &list, err));
 	BF_TRY(bfi_json_append(list, snapshot, err));
 	BF_TRY(bfi_json_set(snapshot, "snapshot-id", json_integer(id), err));

@@ -52,9 +52,6 @@ typedef struct BfIceLedgerFacts
 	/* Main's head has the deletes that belong to these rows, and nobody has seen it yet. Time
 	 * travel by timestamp will never stop at it. */
 	bool complete_deletes;
-	/* The new snapshot also takes the place of that head, with its id and sequence number, as an
-	 * `overwrite`. The metadata that has the head must never become visible. */
-	bool joins_deletes;
 } BfIceLedgerFacts;
 
 /* Rows of logical files that are Parquet now. In one metadata file `main` gets an `append` snapshot

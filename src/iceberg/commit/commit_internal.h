@@ -51,13 +51,6 @@ typedef struct BfiCommit
 	json_t *root; /* the new metadata */
 } BfiCommit;
 
-/* Does main's new snapshot take the place of its head (commit_moved.c)? */
-static inline bool
-bfi_commit_replaces_head(const BfiCommit *c)
-{
-	return c->branch.main != NULL && c->branch.main->id == c->main_id;
-}
-
 extern void bfi_commit_init(BfiCommit *c, BfArena *a, const BfIceTable *t,
 							const BfIceNewFile *files, int32_t n_files);
 /* That no snapshot of the table has. */

@@ -296,9 +296,7 @@ BfStatus
 bfi_main_end(BfiCommit *c, const char *operation, json_t **summary, BfError *err)
 {
 	BfiListEntry *list = c->branch.list + c->branch.n_logical_manifests;
-	const int64_t parent = bfi_commit_replaces_head(c) ? c->branch.main->parent_id
-						   : c->branch.main != NULL	   ? c->branch.main->id
-													   : -1;
+	const int64_t parent = c->branch.main != NULL ? c->branch.main->id : -1;
 	const char *recorded;
 	int32_t n;
 

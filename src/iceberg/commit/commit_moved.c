@@ -11,11 +11,9 @@
  * deleted ones aside. So neither a logical file that was moved already nor one that was left out
  * goes unnoticed.
  *
- * A flush publishes its deletes first, in a snapshot that nobody else sees. The two are joined by
- * giving the new snapshot that one's id and sequence number. Its manifests then belong to the new
- * snapshot, where other engines look for deletes that conflict with their commits.
+ * Main's snapshot is always an `append`, because incremental readers pass over every other kind. So
+ * a flush publishes its deletes in a snapshot of their own, just before this one.
  */
-#include "base/ascii.h"
 #include "base/sort.h"
 #include "iceberg/commit/commit_internal.h"
 #include "iceberg/table/history.h"
@@ -236,99 +234,15 @@ unlog_deletes(const BfiCommit *c, BfError *err)
 	return BF_OK;
 }
 
-/* Takes main's head out of the new tree. *old = its entry there. */
-static BfStatus
-replace_head(BfiCommit *c, json_t **old, BfError *err)
-{
-	json_t *list = json_object_get(c->root, "snapshots");
-	const BfIceSnapshot *head = c->branch.main;
-	size_t at = json_array_size(list);
-
-	BF_NEVER(err, head == NULL || bf_ice_changes(head) == 0);
-	do
-	{
-		BF_NEVER(err, at == 0);
-		*old = json_array_get(list, --at);
-	} while (json_integer_value(json_object_get(*old, "snapshot-id")) != head->id);
-	BF_TRY(bfi_json_own(c->arena, json_incref(*old), err));
-	json_array_remove(list, at);
-	c->main_id = head->id;
-	c->sequence_number = head->sequence_number;
-	return BF_OK;
-}
-
-static int64_t
-count_in(const json_t *summary, const char *key)
-{
-	const char *text = json_string_value(json_object_get(summary, key));
-	int64_t count = 0;
-
-	if (text != NULL)
-		(void) bf_ascii_number(text, strlen(text), INT64_MAX, &count);
-	return count;
-}
-
-static bool
-counts_a_change(const char *key)
-{
-	static const char *const prefixes[] = {"added-", "removed-", "deleted-", BF_ICE_CHANGES};
-
-	for (size_t i = 0; i < sizeof prefixes / sizeof prefixes[0]; i++)
-		if (strncmp(key, prefixes[i], strlen(prefixes[i])) == 0)
-			return true;
-	return false;
-}
-
-/* Adds what the replaced snapshot did to the last one of the tree. Nobody knows how many partitions
- * the two have in common, unless there is only one. */
-static BfStatus
-join_snapshots(const BfiCommit *c, const json_t *old, BfError *err)
-{
-	const BfIceSpecs *specs = &c->table->metadata->specs;
-	const json_t *list = json_object_get(c->root, "snapshots");
-	json_t *joined = json_array_get(list, json_array_size(list) - 1);
-	json_t *summary = json_object_get(joined, "summary");
-	json_t *old_summary = json_object_get(old, "summary");
-	json_t *first_row_id = json_object_get(old, "first-row-id");
-	const char *key;
-	json_t *value;
-
-	json_object_foreach(old_summary, key, value)
-	{
-		int64_t count = count_in(summary, key);
-
-		if (!counts_a_change(key))
-			continue;
-		BF_TRY(bfi_count_add(&count, count_in(old_summary, key), err));
-		BF_TRY(bfi_commit_set_count(summary, key, count, err));
-	}
-	if (specs->n == 1 && specs->all[0].n_fields == 0)
-		BF_TRY(bfi_commit_set_count(summary, "changed-partition-count", 1, err));
-	else
-		json_object_del(summary, "changed-partition-count");
-	if (first_row_id == NULL)
-		return BF_OK;
-	BF_TRY(bfi_json_set(joined, "first-row-id", json_incref(first_row_id), err));
-	return bfi_json_set(joined, "added-rows",
-						json_integer(c->next_row_id - json_integer_value(first_row_id)), err);
-}
-
 static BfStatus
 end_main(Moved *m, BfError *err)
 {
 	BfiCommit *c = &m->c;
-	const char *operation = !m->ledgers.joins_deletes ? "append"
-							: c->n_files > 0		  ? "overwrite"
-													  : "delete";
-	json_t *replaced = NULL, *summary;
+	json_t *summary;
 
-	if (m->ledgers.joins_deletes)
-		BF_TRY(replace_head(c, &replaced, err));
 	BF_TRY(bfi_commit_add_manifests(c, c->main_id, err));
-	BF_TRY(bfi_main_end(c, operation, &summary, err));
-	if (replaced != NULL)
-		BF_TRY(join_snapshots(c, replaced, err));
-	return m->ledgers.complete_deletes || replaced != NULL ? unlog_deletes(c, err) : BF_OK;
+	BF_TRY(bfi_main_end(c, "append", &summary, err));
+	return m->ledgers.complete_deletes ? unlog_deletes(c, err) : BF_OK;
 }
 
 static BfStatus
@@ -340,7 +254,7 @@ commit_moved(Moved *m, const char *const *moved, int32_t n_moved, const char **m
 	BF_TRY(bfi_main_record_files(c, err));
 	BF_TRY(sort_paths(m, moved, n_moved, err));
 	BF_TRY(bfi_commit_begin(c, err));
-	m->branch_sequence = c->sequence_number + !m->ledgers.joins_deletes;
+	m->branch_sequence = c->sequence_number + 1;
 	BF_TRY(bfi_branch_collect(&c->branch, c->table->metadata->specs.n, err));
 	BF_TRY(write_all_again(m, err));
 	BF_ASSERT(c->branch.branch_head != NULL);

@@ -19,9 +19,7 @@
 #define BF_ICE_ROUTINE_STEP "step"
 #define BF_ICE_ROUTINE_LOAD "load"
 
-/* A table property. With "short", a flush is one snapshot, and the history is thinned by count too
- * (commit/commit_thin.h). With "full" or without it, streams get the new versions of updated rows.
- */
+/* A table property. With "short", the history is thinned by count too (commit/commit_thin.h). */
 #define BF_ICE_FLUSH_HISTORY "history.flushes"
 #define BF_ICE_HISTORY_SHORT "short"
 
@@ -53,7 +51,7 @@ extern const BfIceSnapshot *bf_ice_ancestor(const BfIceMetadata *m, const BfIceS
 /* Had main moved on from the snapshot by that time, to snapshots that were thinned? */
 extern bool bf_ice_was_thinned(const BfIceMetadata *m, const BfIceSnapshot *main, int64_t ms);
 
-/* Is it a flush that has both deleted rows and added the rows of the log? */
+/* Is it a flush of release 0.5 that has both deleted rows and added the rows of the log? */
 extern bool bf_ice_is_joined(const BfIceSnapshot *s);
 /* Was it made on the branch bifang? */
 extern bool bf_ice_is_of_bifang(const BfIceSnapshot *s);

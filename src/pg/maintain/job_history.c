@@ -33,8 +33,8 @@
 /* The default of bifang.worker_thin_age. No count of snapshots shortens any other age. */
 #define DEFAULT_THIN_AGE_MS (3600 * 1000)
 
-bool
-bifang_history_is_short(const BifangTable *t)
+static bool
+has_short_history(const BifangTable *t)
 {
 	BifangThinAge age;
 
@@ -82,7 +82,7 @@ bifang_job_history_begin_asked(Oid relid)
 	if (!bifang_table_is_managed(&t.options) || bifang_options_outside(&t.options))
 		return (BifangJobHistory){InvalidOid};
 	bifang_commit_open(relid, &t);
-	return bifang_history_is_short(&t) ? begin(&t, true) : (BifangJobHistory){InvalidOid};
+	return has_short_history(&t) ? begin(&t, true) : (BifangJobHistory){InvalidOid};
 }
 
 /* The snapshots of one lake table that foreign tables select by their options. */
@@ -206,7 +206,7 @@ thin(const BifangJobHistory *routine)
 	/* The mark of a flush for a load also holds compaction back. */
 	if (job.age_ms < 0 && !job.is_for_load)
 		return;
-	job.is_short = bifang_history_is_short(&t) && job.age_ms == DEFAULT_THIN_AGE_MS;
+	job.is_short = has_short_history(&t) && job.age_ms == DEFAULT_THIN_AGE_MS;
 	job.has_archive = bifang_archive_exists();
 	job.sweeps_metadata = bifang_release_is_reached(BIFANG_RELEASE_0_6) &&
 						  bf_ice_property(t.ice->metadata, BIFANG_ORIGIN_PROPERTY) != NULL;

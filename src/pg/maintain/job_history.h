@@ -23,16 +23,11 @@ typedef struct BifangJobHistory
 extern BifangJobHistory bifang_job_history_begin(Oid relid);
 /*
  * Begins the history of a user's bifang.flush(), whose snapshots last until they expire. The
- * history stays as it is made unless the table is managed, is in no outside catalog, and passes
- * bifang_history_is_short.
+ * history stays as it is made unless the table is managed, is in no outside catalog, and has a
+ * short history (iceberg/commit/commit_thin.h).
  */
 extern BifangJobHistory bifang_job_history_begin_asked(Oid relid);
 extern BifangJobHistory bifang_job_history_begin_for_load(Oid relid);
 extern void bifang_job_history_end(const BifangJobHistory *history);
-/*
- * True if the table's flushes make one snapshot each, and its history is bounded by counts
- * (iceberg/commit/commit_thin.h).
- */
-extern bool bifang_history_is_short(const BifangTable *t);
 
 #endif

@@ -266,8 +266,7 @@ committed(void *arg, const BifangUpdate *update)
 		bifang_publish_end(all->deletes, update->metadata_path);
 	bifang_publish_forget(&c->t);
 	*all->result = (BifangCommitResult){all->snapshot_id, c->made.n_files, c->made.rows,
-										all->result->needs_move,
-										all->deletes != NULL && all->deletes->deleting.n_files > 0};
+										all->result->needs_move};
 	bifang_table_log_job(&c->t, &job);
 	bifang_foreach (const BifangLedger, l, c->made.n_files > 0 ? c->read : NIL)
 	{

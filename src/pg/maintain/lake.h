@@ -18,7 +18,6 @@ typedef struct BifangCommitResult
 	/* Rows of data files are deleted, and that may reach branch main only in a transaction that
 	 * moves all committed rows there (commit_call.c). */
 	bool needs_move;
-	bool deletes_on_main; /* main's head is a new snapshot of this commit's deletes */
 } BifangCommitResult;
 
 /* Checks that the caller may maintain the foreign table's lake table and that the transaction may

@@ -60,8 +60,7 @@ ingest_and_begin(Oid relid, BifangJobHistory (*begin)(Oid relid))
 static void
 publish(Oid relid, const BifangJobHistory *history, BifangOptimizeResult *sum)
 {
-	const BifangOptimizeRequest request = {
-		.rewrite = BF_REWRITE_NONE, .flush = true, .is_thinned = OidIsValid(history->relid)};
+	const BifangOptimizeRequest request = {.rewrite = BF_REWRITE_NONE, .flush = true};
 
 	bifang_optimize_table(relid, &request, sum);
 	bifang_job_history_end(history);

@@ -62,7 +62,6 @@ typedef struct Optimize
 	int64_t snapshot_id;	   /* of main by a pass; -1 = none */
 	bool attempted;
 	bool follows_deletes; /* this call has just put deletes on main */
-	bool may_join;		  /* nobody else will see the metadata that has only those deletes */
 	bool whole; /* all committed rows have to move, so that main gets a state that the table had */
 } Optimize;
 
@@ -98,8 +97,7 @@ commit_log(Optimize *o)
 {
 	const BifangPass *p = &o->log;
 	const BfIceLedgerFacts ledgers = {bifang_ledgers_ended(o->arena, o->t.row.id, o->t.ice),
-									  p->inputs.lost, o->follows_deletes,
-									  o->may_join && bifang_history_is_short(&o->t)};
+									  p->inputs.lost, o->follows_deletes};
 	const char **moved = palloc_extended(sizeof *moved * (Size) p->n_done, MCXT_ALLOC_HUGE);
 	BfError err = {0};
 	BfStatus status;
@@ -287,8 +285,6 @@ optimize_locked(Oid relid, const BifangOptimizeRequest *request, BifangOptimizeR
 	if (request->committed != NULL)
 		*request->committed = deletes;
 	o.follows_deletes = deletes.needs_move;
-	o.may_join =
-		deletes.deletes_on_main && (request->is_thinned || bifang_concurrent_move_is_on(table_id));
 	o.whole = flush || deletes.needs_move;
 	optimize_table(&o);
 	bifang_keys_maintain(&o.t.options, table_id, o.log.n_done > 0);

@@ -22,8 +22,6 @@ typedef struct BifangOptimizeRequest
 	bool is_routine;
 	/* Gets the result of the commit that `flush` asks for; may be NULL. */
 	struct BifangCommitResult *committed;
-	/* The caller keeps the snapshot history short (job_history.h), as a worker always does. */
-	bool is_thinned;
 } BifangOptimizeRequest;
 
 typedef struct BifangOptimizeResult
