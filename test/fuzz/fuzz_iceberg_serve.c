@@ -2,12 +2,14 @@
  * Requests of the REST protocol. The input is an object whose "create" makes a table, and whose
  * "commits" are applied one after the other; without "create" the first one is a staged creation.
  * Each result parses again, no counter goes back, and the base stays as it was. A commit with a
- * snapshot changes nothing when it is repeated.
+ * snapshot changes nothing when it is repeated. With "view" in place of "create", the commits are
+ * those of a view.
  */
 #include "fuzz/fuzz.h"
 
 #include "iceberg/commit/internal.h"
 #include "iceberg/serve/serve.h"
+#include "iceberg/serve/view.h"
 
 #define COMMITS_MAX 16
 
@@ -82,18 +84,56 @@ try_commit(BfArena *a, BfIceMetadata *base, const json_t *request)
 	return u.metadata;
 }
 
+static void
+check_view_parses(BfArena *a, const json_t *view)
+{
+	BfError err = {0};
+	const char *text;
+	json_t *again;
+
+	if (bf_ice_view_text(a, view, &text, &err) == BF_OK &&
+		bf_ice_view_parse(a, (BfView){(const uint8_t *) text, (uint32_t) strlen(text)}, &again,
+						  &err) == BF_OK)
+		FUZZ_CHECK(json_equal(again, view));
+	else
+		FUZZ_CHECK(err.code == BF_ERR_LIMIT);
+}
+
+/* Returns false if the request makes no view. */
+static bool
+try_view(BfArena *a, const json_t *request, const json_t *commits)
+{
+	BfError err = {0};
+	json_t *view, *next;
+
+	if (bf_ice_view_create(a, request, "/v", &view, &err) != BF_OK)
+		return false;
+	check_view_parses(a, view);
+	for (size_t i = 0; i < json_array_size(commits) && i < COMMITS_MAX; i++)
+		if (bf_ice_view_update(a, view, json_array_get(commits, i), &next, &err) == BF_OK)
+		{
+			FUZZ_CHECK(
+				json_equal(json_object_get(view, "view-uuid"), json_object_get(next, "view-uuid")));
+			check_view_parses(a, next);
+			view = next;
+		}
+	return true;
+}
+
 int
 bf_fuzz_iceberg_serve(const uint8_t *data, size_t size)
 {
 	BfArena *a = fuzz_arena((size_t) 128 << 20);
 	BfIceMetadata *m = NULL;
 	BfError err = {0};
+	bool has_view = false;
 	json_t *input;
 
 	if (bf_ice_serve_parse(a, data, size, &input, &err) == BF_OK)
 	{
 		const json_t *commits = json_object_get(input, "commits");
 
+		has_view = try_view(a, json_object_get(input, "view"), commits);
 		if (bf_ice_serve_create(a, json_object_get(input, "create"), "/t", &m, &err) != BF_OK ||
 			!check_parses(a, m))
 			m = NULL;
@@ -101,5 +141,5 @@ bf_fuzz_iceberg_serve(const uint8_t *data, size_t size)
 			m = try_commit(a, m, json_array_get(commits, i));
 	}
 	bf_arena_free(a);
-	return m != NULL ? 0 : -1;
+	return m != NULL || has_view ? 0 : -1;
 }
