@@ -54,6 +54,23 @@ COMMENT ON VIEW bifang.recovery_window IS 'How far back a backup of this databas
 COMMENT ON COLUMN bifang.recovery_window.recoverable_since IS 'Garbage removal has deleted no file that the database needed at this time or later.';
 GRANT SELECT ON bifang.recovery_window TO PUBLIC;
 
+-- Views of other engines --------------------------------------------------------------------------
+
+CREATE TABLE bifang.iceberg_view (
+	catalog_name text NOT NULL,
+	namespace text NOT NULL,
+	view_name text NOT NULL,
+	owner text NOT NULL,
+	metadata bytea NOT NULL,
+	PRIMARY KEY (catalog_name, namespace, view_name)
+) USING heap;
+COMMENT ON TABLE bifang.iceberg_view IS 'The views that other engines have created through the REST catalog.';
+COMMENT ON COLUMN bifang.iceberg_view.owner IS 'The name of the role that may change the view.';
+COMMENT ON COLUMN bifang.iceberg_view.metadata IS 'Iceberg''s view metadata, as JSON in UTF-8.';
+REVOKE ALL ON bifang.iceberg_view FROM PUBLIC;
+SELECT pg_catalog.pg_extension_config_dump('bifang.iceberg_view', '');
+CREATE OR REPLACE TRIGGER guard_restore BEFORE INSERT ON bifang.iceberg_view FOR EACH STATEMENT EXECUTE FUNCTION bifang.guard_restore();
+
 -- Dumps and restores ------------------------------------------------------------------------------
 
 CREATE OR REPLACE TRIGGER guard_restore BEFORE INSERT ON bifang.archived_snapshot FOR EACH STATEMENT EXECUTE FUNCTION bifang.guard_restore();

@@ -1986,6 +1986,22 @@ CREATE FUNCTION bifang.sync_server(server name) RETURNS integer
 COMMENT ON FUNCTION bifang.sync_server(name) IS
 	'Delivers the committed changes of all tables of a server to its outside catalog, including drops, and returns how many were waiting.';
 
+-- Views of other engines --------------------------------------------------------------------------
+
+CREATE TABLE bifang.iceberg_view (
+	catalog_name text NOT NULL,
+	namespace text NOT NULL,
+	view_name text NOT NULL,
+	owner text NOT NULL,
+	metadata bytea NOT NULL,
+	PRIMARY KEY (catalog_name, namespace, view_name)
+) USING heap;
+COMMENT ON TABLE bifang.iceberg_view IS 'The views that other engines have created through the REST catalog.';
+COMMENT ON COLUMN bifang.iceberg_view.owner IS 'The name of the role that may change the view.';
+COMMENT ON COLUMN bifang.iceberg_view.metadata IS 'Iceberg''s view metadata, as JSON in UTF-8.';
+REVOKE ALL ON bifang.iceberg_view FROM PUBLIC;
+SELECT pg_catalog.pg_extension_config_dump('bifang.iceberg_view', '');
+
 -- Restores; this follows all tables that are dumped -----------------------------------------------
 
 CREATE FUNCTION bifang.guard_restore() RETURNS trigger

@@ -1,9 +1,10 @@
-// Runs the tests for tables of Iceberg's REST Compatibility Kit, and prints a line for each: its result, its name and any reason.
+// Runs the tests for tables and views of Iceberg's REST Compatibility Kit, and prints a line for each: its result, its name and any reason.
 // The variables CATALOG_URI, CATALOG_WAREHOUSE and CATALOG_CREDENTIAL name the catalog. KIT_DIR is for tables with a location of their own.
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
 import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.iceberg.rest.RESTCompatibilityKitCatalogTests;
+import org.apache.iceberg.rest.RESTCompatibilityKitViewCatalogTests;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.TestExecutionListener;
@@ -39,7 +40,8 @@ public class Kit extends RESTCompatibilityKitCatalogTests {
 
     public static void main(String[] arguments) {
         // With rck.local, the kit would start a server of its own on all addresses.
-        var request = LauncherDiscoveryRequestBuilder.request().selectors(selectClass(Kit.class)).configurationParameter("rck.local", "false");
+        var request = LauncherDiscoveryRequestBuilder.request().selectors(selectClass(Kit.class), selectClass(RESTCompatibilityKitViewCatalogTests.class))
+            .configurationParameter("rck.local", "false");
         LauncherFactory.create().execute(request.build(), new TestExecutionListener() {
             @Override
             public void executionSkipped(TestIdentifier test, String reason) {

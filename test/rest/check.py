@@ -214,7 +214,7 @@ def kit() -> None:
         if name not in exceptions:
             check(f"the kit's {name}", f"{result} {reason}".strip(), "SUCCESSFUL")
     check("the exceptions are tests that do not pass", exceptions - {name for result, name, _ in results if result != "SUCCESSFUL"}, set())
-    check("the whole kit ran", len(results) > 90, True)
+    check("the whole kit ran", len(results) > 130, True)
 
 
 # ---- reads ----

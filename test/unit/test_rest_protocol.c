@@ -36,9 +36,9 @@ route_of(const char *method, const char *target, const char *user_agent)
 TEST(rest_protocol_routes)
 {
 	static const char *const cases[][3] = {
-		{"GET", "/v1/config", "getConfig - {}"},
-		{"GET", "/v1/config?warehouse=", "getConfig - {}"},
-		{"GET", "/v1/config?x&warehouse=a+b%26=&", "getConfig a b&= {}"},
+		{"GET", "/v1/config", "getConfig - {\"views\":true}"},
+		{"GET", "/v1/config?warehouse=", "getConfig - {\"views\":true}"},
+		{"GET", "/v1/config?x&warehouse=a+b%26=&", "getConfig a b&= {\"views\":true}"},
 		{"GET", "/v1/config/namespaces", "listNamespaces config {}"},
 		{"GET", "/v1/a%7E20b+c/namespaces?warehouse=x", "listNamespaces a b+c {}"},
 		{"GET", NAMESPACES "?parent=", "listNamespaces w {}"},
@@ -139,6 +139,7 @@ TEST(rest_protocol_config)
 	REQUIRE_OK(bf_text_end(b, &text, &test_err));
 	EXPECT(strncmp(text, start, strlen(start)) == 0);
 	EXPECT(strstr(text, "oauth") == NULL && strstr(text, "health") == NULL);
+	EXPECT(strstr(text, "view") == NULL);
 	EXPECT_FAIL(bf_api_config(test_arena(), bf_api_view("[]"), b, &test_err), BF_ERR_CORRUPT, -1);
 	EXPECT_FAIL(bf_api_config(test_arena(), (BfView){0}, b, &test_err), BF_ERR_CORRUPT, -1);
 }

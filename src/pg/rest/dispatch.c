@@ -27,6 +27,7 @@
 #include "iceberg/serve/serve.h"
 #include "pg/catalog/identity.h"
 #include "pg/maintain/lake.h"
+#include "pg/rest/views.h"
 #include "pg/server/attempt.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
@@ -199,6 +200,8 @@ get_config(BifangRest *r)
 {
 	appendStringInfoString(&r->answer, "{\"warehouse\":");
 	bifang_rest_put_text(r, GetForeignServer(r->server.serverid)->servername);
+	if (json_is_true(json_object_get(r->parameters, "views")))
+		appendStringInfoString(&r->answer, ",\"views\":true");
 	appendStringInfoString(&r->answer, ",\"defaults\":{},\"overrides\":{}}");
 }
 
@@ -219,6 +222,14 @@ static const Operation operations[] = {
 	{"tableExists", bifang_rest_table_exists},
 	{"loadCredentials", bifang_rest_load_credentials},
 	{"checkLogin"},
+	{"listViews", bifang_rest_list_views},
+	{"createView", bifang_rest_create_view, true, true},
+	{"registerView", bifang_rest_register_view, true, true},
+	{"loadView", bifang_rest_load_view},
+	{"viewExists", bifang_rest_view_exists},
+	{"replaceView", bifang_rest_replace_view, true, true},
+	{"renameView", bifang_rest_rename_view, true, true},
+	{"dropView", bifang_rest_drop_view, false, true},
 	{"updateTable", bifang_rest_update_table, true, true},
 	{"commitTransaction", bifang_rest_commit_transaction, true, true},
 	{"renameTable", bifang_rest_rename_table, true, true},

@@ -169,6 +169,8 @@ extern void bifang_rest_check_files(BifangRest *r, const BfLocation *location,
 /* The operations that list namespaces and tables. See listing.c. */
 extern void bifang_rest_list_namespaces(BifangRest *r);
 extern void bifang_rest_list_tables(BifangRest *r);
+/* Answers with the requested page of these names of a namespace's tables or views. */
+extern void bifang_rest_put_identifiers(BifangRest *r, const char *ns, const List *names);
 
 /* The operations on a namespace. See namespaces.c. */
 extern void bifang_rest_create_namespace(BifangRest *r);

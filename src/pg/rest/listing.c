@@ -6,6 +6,7 @@
 #include "miscadmin.h"
 
 #include "iceberg/serve/pages.h"
+#include "pg/rest/views.h"
 #include "pg/server/lists.h"
 #include "pg/server/storage/listing.h"
 
@@ -54,7 +55,7 @@ static const char namespaces_sql[] =
 static List *
 visible_namespaces(const BifangRest *r, const char *ns)
 {
-	List *names = NIL;
+	List *names = bifang_rest_view_namespaces(r, ns);
 	BifangSpiRows rows;
 
 	if (!r->has_usage)
@@ -92,7 +93,8 @@ static const char members_sql[] =
 bool
 bifang_rest_has_members(const BifangRest *r, const char *ns)
 {
-	return bifang_rest_sql(members_sql, r->catalog.name, ns, NULL).n > 0;
+	return bifang_rest_sql(members_sql, r->catalog.name, ns, NULL).n > 0 ||
+		   bifang_rest_view_namespaces(r, ns) != NIL;
 }
 
 /* Pages ---------------------------------------------------------------------------------------- */
@@ -152,11 +154,18 @@ bifang_rest_list_tables(BifangRest *r)
 {
 	const char *ns = bifang_rest_path_namespace(r);
 	List *names = NIL;
-	const char *next;
 
 	bifang_foreach (BifangLakeTable, table, bifang_rest_visible_tables(r, ns))
 		if (strcmp(table->ns, ns) == 0)
 			names = lappend(names, unconstify(char *, table->name));
+	bifang_rest_put_identifiers(r, ns, names);
+}
+
+void
+bifang_rest_put_identifiers(BifangRest *r, const char *ns, const List *names)
+{
+	const char *next;
+
 	if (names == NIL)
 		bifang_rest_require_namespace(r, ns);
 	appendStringInfoString(&r->answer, "{\"identifiers\":[");

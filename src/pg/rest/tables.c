@@ -15,6 +15,7 @@
 #include "iceberg/serve/serve.h"
 #include "pg/catalog/store/access.h"
 #include "pg/ddl/tables/lifecycle.h"
+#include "pg/rest/views.h"
 #include "pg/server/files.h"
 
 bool
@@ -40,6 +41,7 @@ bifang_rest_check_new_name(BifangRest *r, BifangName name)
 	bifang_options_check_write(&r->server);
 	bifang_rest_enter_namespace(r, name.ns);
 	refuse_existing(r, name);
+	bifang_rest_refuse_view_name(r, NULL, name);
 }
 
 /* Has rows if a table, a dropped table or a ledger has the uuid $1. */
@@ -160,6 +162,7 @@ bifang_rest_rename_table(BifangRest *r)
 		bifang_rest_require_usage(r, "move a table to another namespace");
 	bifang_rest_enter_namespace(r, to.ns);
 	refuse_existing(r, to);
+	bifang_rest_refuse_view_name(r, &from, to);
 	bifang_rename_lake_table(&t->table.options, &t->table.row, to);
 	/* The name may have gone to another table during the wait. */
 	if (t->table.row.id != checked_id)

@@ -10,6 +10,7 @@
 #define NAMESPACES "/v1/{prefix}/namespaces"
 #define NAMESPACE NAMESPACES "/{namespace}"
 #define TABLE NAMESPACE "/tables/{table}"
+#define VIEW NAMESPACE "/views/{view}"
 
 #define LEVEL_SEPARATOR '\x1f'
 #define MEMBERS_BYTES_MAX ((size_t) 256 * 1024)
@@ -36,6 +37,14 @@ static const BfApiRoute routes[] = {
 	{"POST", TABLE "/metrics", "reportMetrics", BF_API_METRICS},
 	{"POST", "/v1/{prefix}/tables/rename", "renameTable", BF_API_CHANGE},
 	{"POST", "/v1/{prefix}/transactions/commit", "commitTransaction", BF_API_COMMIT},
+	{"GET", NAMESPACE "/views", "listViews", BF_API_READ},
+	{"POST", NAMESPACE "/views", "createView", BF_API_CHANGE},
+	{"POST", NAMESPACE "/register-view", "registerView", BF_API_CHANGE},
+	{"GET", VIEW, "loadView", BF_API_READ},
+	{"HEAD", VIEW, "viewExists", BF_API_READ},
+	{"POST", VIEW, "replaceView", BF_API_COMMIT},
+	{"DELETE", VIEW, "dropView", BF_API_CHANGE},
+	{"POST", "/v1/{prefix}/views/rename", "renameView", BF_API_CHANGE},
 };
 
 /* The segments that stand for a route's placeholders, still encoded. */
@@ -43,7 +52,7 @@ typedef struct Segments
 {
 	BfView prefix;
 	BfView ns;
-	BfView table;
+	BfView table; /* the name of a table or a view */
 } Segments;
 
 const BfApiRoute *
@@ -65,7 +74,9 @@ matches(BfView pattern, BfView path, Segments *out)
 			out->prefix = segment;
 		else if (bf_view_equal(wanted, bf_api_view("{namespace}")) && segment.len > 0)
 			out->ns = segment;
-		else if (bf_view_equal(wanted, bf_api_view("{table}")) && segment.len > 0)
+		else if ((bf_view_equal(wanted, bf_api_view("{table}")) ||
+				  bf_view_equal(wanted, bf_api_view("{view}"))) &&
+				 segment.len > 0)
 			out->table = segment;
 		else if (!bf_view_equal(wanted, segment))
 			return false;
@@ -264,6 +275,11 @@ bf_api_route(BfArena *a, const BfApiHead *head, BfApiRequest *out, BfError *err)
 	if (segments.table.len > 0)
 		BF_TRY_PTR(a, out->table_key, bf_arena_printf(a, "%s%s", names, out->warehouse), err);
 	BF_TRY(put_options(a, b, head, out->query, err));
+	if (out->route->kind == BF_API_CONFIG)
+	{
+		BF_TRY(put_key(b, "views", err));
+		BF_TRY(bf_text_put(b, "true", err));
+	}
 	if (out->route->kind == BF_API_LOAD && renews_keys(head))
 		BF_TRY(put_renewal(a, b, head, err));
 	return bf_text_end(b, &out->members, err);

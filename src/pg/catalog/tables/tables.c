@@ -11,6 +11,7 @@
 #include "base/names.h"
 #include "pg/catalog/rows/release.h"
 #include "pg/catalog/rows/mapper.h"
+#include "pg/catalog/tables/engine_views.h"
 #include "pg/server/backup.h"
 #include "pg/server/encoding.h"
 #include "pg/server/files.h"
@@ -260,6 +261,7 @@ void
 bifang_catalog_insert_table(BifangLakeTable *t)
 {
 	bifang_catalog_check_names(t);
+	bifang_engine_view_refuse_name(t->catalog, t->ns, t->name);
 	bifang_backup_wait(t->metadata_location);
 	if (t->id == 0)
 		t->id = new_table_id();

@@ -14,6 +14,7 @@
 
 #include "pg/catalog/log/ledgers.h"
 #include "pg/catalog/rows/mapper.h"
+#include "pg/catalog/tables/engine_views.h"
 #include "pg/catalog/tables/tables.h"
 
 typedef struct Row
@@ -451,6 +452,8 @@ bifang_catalog_server_dropped(Oid serverid, const char *name)
 	{
 		if (!means_server(&row, serverid, name))
 			continue;
+		if (!bifang_catalog_has_tables(row.catalog, NULL))
+			bifang_engine_views_drop(row.catalog);
 		if (has_content(row.catalog))
 		{
 			update_server(&v, InvalidOid);

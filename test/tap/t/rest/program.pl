@@ -41,7 +41,7 @@ is_deeply(ask(GET => '/v1/lake/namespaces?parent=a%1Fb&pageToken=&pageSize=2&fre
 is(failure(ask(GET => "$tables/%FF")), '400 BadRequestException', 'a name that is not UTF-8');
 # Newer releases of libmicrohttpd refuse these themselves, with a body of their own.
 is(ask(GET => "$tables/$_")->{status}, 400, "the name $_ is refused") for qw(a%00b %2);
-is(failure(ask(GET => '/v1/lake/namespaces/n/views')), '404 NotFoundException', 'an unknown route');
+is(failure(ask(GET => '/v1/lake/namespaces/n/indexes')), '404 NotFoundException', 'an unknown route');
 my $put = ask(PUT => "$tables/t", body => '{}');
 is("$put->{status} $put->{headers}{allow}", '405 GET, HEAD, POST, DELETE', 'an unknown method');
 
