@@ -273,6 +273,22 @@ CREATE TABLE bifang.recorded_size (
 COMMENT ON TABLE bifang.recorded_size IS 'The size of each table''s Iceberg files at its last commit, and the ledger entries that they contain.';
 REVOKE ALL ON bifang.recorded_size FROM PUBLIC;
 
+CREATE TABLE bifang.engine_change (
+	foreign_table oid NOT NULL,
+	kind "char" NOT NULL,
+	column_number integer NOT NULL,
+	name text NOT NULL,
+	new_name text
+) USING heap;
+CREATE INDEX engine_change_table_idx ON bifang.engine_change (foreign_table);
+COMMENT ON TABLE bifang.engine_change IS 'The changes of columns that foreign tables have taken over from engines, and that ALTER TABLE may repeat.';
+REVOKE ALL ON bifang.engine_change FROM PUBLIC;
+
+CREATE EVENT TRIGGER bifang_on_comment ON ddl_command_end WHEN TAG IN ('COMMENT')
+	EXECUTE FUNCTION bifang.on_table_command();
+COMMENT ON EVENT TRIGGER bifang_on_comment IS 'Gives lake tables the comments of their foreign tables.';
+ALTER EVENT TRIGGER bifang_on_comment ENABLE ALWAYS;
+
 -- The end -----------------------------------------------------------------------------------------
 
 -- This comes last, because it needs every table of the new version.

@@ -896,6 +896,17 @@ CREATE TABLE bifang.recorded_size (
 COMMENT ON TABLE bifang.recorded_size IS 'The size of each table''s Iceberg files at its last commit, and the ledger entries that they contain.';
 REVOKE ALL ON bifang.recorded_size FROM PUBLIC;
 
+CREATE TABLE bifang.engine_change (
+	foreign_table oid NOT NULL,
+	kind "char" NOT NULL,
+	column_number integer NOT NULL,
+	name text NOT NULL,
+	new_name text
+) USING heap;
+CREATE INDEX engine_change_table_idx ON bifang.engine_change (foreign_table);
+COMMENT ON TABLE bifang.engine_change IS 'The changes of columns that foreign tables have taken over from engines, and that ALTER TABLE may repeat.';
+REVOKE ALL ON bifang.engine_change FROM PUBLIC;
+
 -- Views -------------------------------------------------------------------------------------------
 -- A role sees the tables that it could read: those with a foreign table that it may SELECT from, and
 -- all tables of a catalog whose server it has USAGE on. Jobs and ledgers of dropped tables go with
@@ -1630,6 +1641,10 @@ CREATE EVENT TRIGGER bifang_on_table_command_end ON ddl_command_end
 COMMENT ON EVENT TRIGGER bifang_on_table_command_end IS
 	'follows renamed foreign tables, and validates new constraints against the rows of lake tables';
 ALTER EVENT TRIGGER bifang_on_table_command_end ENABLE ALWAYS;
+CREATE EVENT TRIGGER bifang_on_comment ON ddl_command_end WHEN TAG IN ('COMMENT')
+	EXECUTE FUNCTION bifang.on_table_command();
+COMMENT ON EVENT TRIGGER bifang_on_comment IS 'Gives lake tables the comments of their foreign tables.';
+ALTER EVENT TRIGGER bifang_on_comment ENABLE ALWAYS;
 
 CREATE FUNCTION bifang.on_import_foreign_schema() RETURNS event_trigger
 	LANGUAGE C AS 'MODULE_PATHNAME', 'bifang_on_import_foreign_schema';

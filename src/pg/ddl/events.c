@@ -23,10 +23,12 @@
 
 #include "pg/catalog/restoring.h"
 #include "pg/catalog/rows/rows.h"
+#include "pg/catalog/tables/engine_changes.h"
 #include "pg/ddl/columns/constraints.h"
 #include "pg/ddl/columns/retention.h"
 #include "pg/ddl/columns/subcommands.h"
 #include "pg/ddl/options/alter.h"
+#include "pg/ddl/tables/comments.h"
 #include "pg/ddl/tables/drop.h"
 #include "pg/ddl/tables/infer.h"
 #include "pg/ddl/tables/indexes.h"
@@ -101,6 +103,7 @@ bifang_ddl_follow_object(ObjectAccessType access, Oid class, Oid object, int col
 		bifang_name_outlive(object);
 		bifang_follow_drop(object);
 		(void) bifang_restoring_end(object);
+		bifang_engine_changes_forget(object);
 	}
 }
 
@@ -189,6 +192,8 @@ bifang_on_table_command(PG_FUNCTION_ARGS)
 		PG_RETURN_NULL();
 	if (strcmp(trigger->event, "ddl_command_start") == 0)
 		begin_command(trigger->parsetree);
+	else if (IsA(trigger->parsetree, CommentStmt))
+		bifang_comment_publish((const CommentStmt *) trigger->parsetree);
 	else
 		end_command(trigger->parsetree);
 	PG_RETURN_NULL();

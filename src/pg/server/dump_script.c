@@ -119,6 +119,7 @@ form_of_utility(const PlannedStmt *stmt)
 			return copy->is_from && copy->options == NIL ? BIFANG_DUMP_ROWS : BIFANG_DUMP_NONE;
 		case T_CreateForeignServerStmt:
 		case T_AlterOwnerStmt:
+		case T_CommentStmt:
 		case T_GrantStmt: return BIFANG_DUMP_OTHER;
 		default: return BIFANG_DUMP_NONE;
 	}

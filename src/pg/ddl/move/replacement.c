@@ -27,6 +27,7 @@
 #include "pg/catalog/tables/walls.h"
 #include "pg/convert/literal.h"
 #include "pg/ddl/columns/constraints.h"
+#include "pg/ddl/tables/comments.h"
 #include "pg/ddl/tables/copy.h"
 #include "pg/ddl/tables/key_name.h"
 #include "pg/ddl/tables/lifecycle.h"
@@ -474,6 +475,8 @@ bifang_replacement_take_place(const BifangReplacement *t)
 		bifang_set_table_option(t->relid, "on_conflict", t->on_conflict);
 	add_constraints(t, "contype IN ('c', 'n') AND NOT convalidated");
 	copy_privileges_and_comments(t);
+	if (t->server != NULL)
+		bifang_comments_publish(t->relid);
 	run(psprintf("DROP %s %s", t->server == NULL ? "FOREIGN TABLE" : "TABLE",
 				 bifang_qualified_name(t->partition)));
 	take_name(t, name);

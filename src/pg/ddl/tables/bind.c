@@ -41,6 +41,7 @@
 #include "pg/convert/typemap.h"
 #include "pg/ddl/options/alter.h"
 #include "pg/ddl/tables/bind.h"
+#include "pg/ddl/tables/comments.h"
 #include "pg/ddl/tables/create.h"
 #include "pg/ddl/tables/indexes.h"
 #include "pg/ddl/tables/infer.h"
@@ -504,6 +505,7 @@ bifang_bind_as_dumped(const List *tables, BifangLakeTable *row)
 	CommandCounterIncrement();
 	if (bifang_indexes_of(first) != NIL)
 		bifang_indexes_apply(first);
+	bifang_comments_publish(first);
 }
 
 Datum

@@ -27,6 +27,21 @@ bifang_owns_lake_table(Oid relid)
 	return o.managed;
 }
 
+Oid
+bifang_main_table(const BifangLakeTable *row)
+{
+	Oid oldest = InvalidOid;
+
+	bifang_foreach_oid (relid, bifang_bound_tables(row))
+	{
+		if (bifang_owns_lake_table(relid))
+			return relid;
+		if (!OidIsValid(oldest) || relid < oldest)
+			oldest = relid;
+	}
+	return oldest;
+}
+
 void
 bifang_check_catalog_owner(const BifangOptions *o)
 {

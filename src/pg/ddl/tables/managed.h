@@ -7,6 +7,7 @@
 #include "postgres.h"
 
 #include "pg/catalog/option/options.h"
+#include "pg/catalog/tables/tables.h"
 
 /*
  * Raises 42501 if the server uses another server's catalog, and the user does not own that other
@@ -19,5 +20,7 @@ extern void bifang_check_catalog_owner(const BifangOptions *o);
  * another foreign table owns the lake table.
  */
 extern void bifang_check_new_owner(Oid relid);
+/* Returns a lake table's managed foreign table, or else its oldest one, or InvalidOid. */
+extern Oid bifang_main_table(const BifangLakeTable *row);
 
 #endif

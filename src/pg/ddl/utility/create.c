@@ -19,6 +19,7 @@
 
 #include "pg/catalog/option/options.h"
 #include "pg/ddl/options/table_options.h"
+#include "pg/ddl/tables/comments.h"
 #include "pg/server/cache.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
@@ -156,6 +157,8 @@ finish_table(const BifangUtility *u, Node *stmt, void *arg)
 		bifang_utility_pass_part(u, alter);
 	bifang_foreach (Node, comment, c->liked.comments)
 		bifang_utility_pass_part(u, comment);
+	if (c->liked.comments != NIL)
+		bifang_comments_publish(relid);
 	if (c->liked.sort_order != NULL)
 		(void) bifang_capture_execute(
 			psprintf("SELECT bifang.set_sort_order('%u'::pg_catalog.regclass, %s)", relid,
