@@ -17,6 +17,7 @@
 #include "access/sysattr.h"
 #include "access/xact.h"
 #include "catalog/pg_type.h"
+#include "commands/comment.h"
 #include "commands/event_trigger.h"
 #include "fmgr.h"
 #include "miscadmin.h"
@@ -28,9 +29,11 @@
 #include "iceberg/commit/change_list.h"
 #include "pg/catalog/key/key.h"
 #include "pg/ddl/columns/constraints.h"
+#include "pg/ddl/columns/repeated.h"
 #include "pg/ddl/columns/retype.h"
 #include "pg/ddl/columns/rewrite.h"
 #include "pg/ddl/options/alter_branch.h"
+#include "pg/ddl/tables/comments.h"
 #include "pg/ddl/tables/primary_key.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/table/commit/commit.h"
@@ -405,6 +408,9 @@ finish(const Alteration *a)
 		if (id > 0 && a->now->all[i].field_id == 0)
 			bifang_add_column_option(a->now->relid, (AttrNumber) (i + 1), "field_id",
 									 psprintf("%d", id));
+		if (a->binds[i] != NULL && a->binds[i]->doc != NULL)
+			CreateComments(a->now->relid, RelationRelationId, i + 1,
+						   bifang_from_utf8(a->binds[i]->doc));
 		if (a->binds[i] != NULL)
 			ereport(NOTICE, (errmsg("column \"%s\" already exists in lake table %s.%s and is used",
 									bifang_shown(a->binds[i]->name), a->t.row.ns, a->t.row.name)));
@@ -633,6 +639,8 @@ change_table(const Node *command, BifangNotedColumns *before)
 	if (rewrite != NULL)
 		bifang_rewrite_end(rewrite, v.generated);
 	bifang_retype_end(before->relid, &replaced);
+	if (before->rewrite != NULL)
+		bifang_comments_publish(before->relid);
 	if (before->rewrite == NULL && a.binds != NULL)
 		validate_retyped(before, a.now);
 }
@@ -666,6 +674,7 @@ bifang_on_alter_columns(PG_FUNCTION_ARGS)
 	follows = bifang_create_on_ddl;
 	if (strcmp(trigger->event, "ddl_command_start") == 0)
 	{
+		bifang_allow_repeated_changes(trigger->parsetree);
 		if (follows)
 			bifang_check_types_used(trigger->parsetree, bifang_columns_reach_lake);
 		bifang_retype_begin(trigger->parsetree,

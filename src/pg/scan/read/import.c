@@ -130,6 +130,15 @@ make_up_name(const char *like, int32 number, const BfSchema *schema, int32 i, Li
 	}
 }
 
+const char *
+bifang_import_field_name(const BfSchema *schema, const BfField *f, List *taken)
+{
+	const int32 i = (int32) (f - schema->fields);
+
+	return make_up_name(f->name[0] != '\0' ? bifang_shown(f->name) : psprintf("column_%d", i + 1),
+						f->id, schema, i, taken);
+}
+
 /* The name that column i gets: its own, or, where SQL cannot have that, one that is like it. NULL
  * (with a WARNING) when nothing could say which column is meant. */
 static const char *
@@ -204,9 +213,8 @@ append_column_options(BifangImport *im, const BfSchema *schema, int32 i, const c
 		appendStringInfo(&im->command, " OPTIONS (%s)", options.data + strlen(", "));
 }
 
-/* As the input function of its SQL type takes it; NULL: it has no such text. */
-static const char *
-value_text(const BfValue *v)
+const char *
+bifang_import_value(const BfValue *v)
 {
 	char *text;
 
@@ -225,7 +233,7 @@ value_text(const BfValue *v)
 static void
 append_default(BifangImport *im, const BfField *f, const char *name)
 {
-	const char *text = value_text(f->write_default);
+	const char *text = bifang_import_value(f->write_default);
 
 	if (text != NULL)
 		appendStringInfo(&im->command, " DEFAULT %s", quote_literal_cstr(text));

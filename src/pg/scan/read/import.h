@@ -65,6 +65,11 @@ extern bool bifang_import_wants(const BifangImport *im, const char *table);
  * character, as the server does with identifiers; what the database's encoding lacks becomes '?'.
  * Palloc'd. */
 extern char *bifang_import_name(const char *utf8);
+/* Returns a column name for a lake table's field that SQL can hold, and that is not in `taken`. */
+extern const char *bifang_import_field_name(const BfSchema *schema, const BfField *f, List *taken);
+/* Returns a value as the input function of its SQL type takes it, or NULL if it has no such text.
+ */
+extern const char *bifang_import_value(const BfValue *v);
 /* Says that a table is left out, and why. Names from files may be anything. */
 extern void
 bifang_import_left_out(const char *table, const char *fmt, ...) pg_attribute_printf(2, 3);
