@@ -17,6 +17,7 @@
 #include "pg/catalog/store/access.h"
 #include "pg/server/backup.h"
 #include "pg/server/files.h"
+#include "pg/server/lists.h"
 #include "pg/table/table.h"
 #include "pg/table/unpublished.h"
 
@@ -199,6 +200,7 @@ try_commit(BifangRest *r, Commit *c)
 	if (updated.effects == 0)
 		return true;
 	check_changes(r, t, base, &updated);
+	bifang_rest_lock_relations(t, base, updated.metadata);
 	/* The trigger refuses the commit while a writer is open, so wait for the writers here. */
 	if (!bf_ice_serve_keeps_rows_valid(base, updated.metadata))
 		(void) bifang_lock_table(row->id, BIFANG_TABLE_DROP);
@@ -215,6 +217,8 @@ try_commit(BifangRest *r, Commit *c)
 		status = check_still_readable(r->arena, bifang_manifest_cache(), t->table.ice, after, &err);
 		bifang_rest_check(r, status, &err);
 	}
+	bifang_foreach_oid (relid, t->foreign_tables)
+		bifang_rest_follow_columns(r, relid, base, updated.metadata);
 	return true;
 }
 

@@ -129,6 +129,19 @@ extern void bifang_rest_check_new_name(BifangRest *r, BifangName name);
 /* Checks the paths of a table's first metadata, writes it, and inserts the catalog's row. */
 extern BifangLakeTable bifang_rest_add_table(BifangRest *r, BifangName name, BfIceMetadata *m);
 
+/* What an engine's commit does to the foreign tables. See columns.c. */
+
+/* Locks the foreign tables for a commit. As in SQL, that precedes the locks of the lake table. It
+ * may flush the table, which moves the pointer. */
+extern void bifang_rest_lock_relations(const BifangRestTable *t, const BfIceMetadata *before,
+									   const BfIceMetadata *after);
+/*
+ * Makes a foreign table's columns and comments follow a lake table whose pointer names `after`. It
+ * commits nothing to the lake. With `before` NULL the lake table is new, and columns match by name.
+ */
+extern void bifang_rest_follow_columns(BifangRest *r, Oid relid, const BfIceMetadata *before,
+									   const BfIceMetadata *after);
+
 /* Checks of the paths and properties that an engine sends. See locations.c. */
 typedef struct BifangRestDirectory
 {

@@ -13,7 +13,6 @@
  */
 #include "pg/rest/internal.h"
 
-#include "access/htup_details.h"
 #include "foreign/foreign.h"
 #include "miscadmin.h"
 #include "utils/acl.h"
@@ -21,15 +20,12 @@
 #include "utils/fmgrprotos.h"
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
-#include "utils/syscache.h"
 
-#include "iceberg/table/columns.h"
 #include "pg/catalog/store/access.h"
-#include "pg/convert/in.h"
+#include "pg/ddl/columns/follow.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/ddl/tables/lifecycle.h"
 #include "pg/ddl/tables/names.h"
-#include "pg/server/attempt.h"
 #include "pg/server/encoding.h"
 #include "pg/server/lists.h"
 #include "pg/server/version.h"
@@ -70,67 +66,6 @@ may_select(Oid relid)
 			pg_attribute_aclcheck_all(relid, GetUserId(), ACL_SELECT, ACLMASK_ALL) == ACLCHECK_OK);
 }
 
-typedef struct Column
-{
-	const BfField *field;
-	Form_pg_attribute att;
-	BifangColumnIn in;
-} Column;
-
-static void
-pair_members(void *arg)
-{
-	Column *c = arg;
-
-	bifang_in_prepare(&c->in, c->field, c->att, false);
-}
-
-/* A composite type can leave out members of a struct. */
-static bool
-shows_all_members(const BfField *field, Form_pg_attribute att)
-{
-	Column c = {field, att};
-
-	return field->n_children == 0 || (bifang_attempt(pair_members, &c) == NULL && !c.in.partial);
-}
-
-/* The index of the field that the column shows in full, or -1. */
-static int32
-field_of_column(const BfSchema *schema, Form_pg_attribute att)
-{
-	BifangColumnOptions o;
-	int32 f;
-
-	if (att->attisdropped)
-		return -1;
-	bifang_column_options_get(att->attrelid, att->attnum, &o);
-	f = o.member == NULL ? bifang_column_field(schema, att) : -1;
-	return f >= 0 && shows_all_members(&schema->fields[f], att) ? f : -1;
-}
-
-/* The name of a column of the lake table that the foreign table does not show, or NULL. It takes no
- * lock, so that a load waits for no DDL. */
-static const char *
-hidden_column(Oid relid, const BfSchema *schema)
-{
-	bool *is_shown = palloc0((Size) schema->n_fields + 1);
-	HeapTuple tuple;
-
-	for (AttrNumber attnum = 1; (tuple = SearchSysCacheCopy2(ATTNUM, ObjectIdGetDatum(relid),
-															 Int16GetDatum(attnum))) != NULL;
-		 attnum++)
-	{
-		const int32 f = field_of_column(schema, (Form_pg_attribute) GETSTRUCT(tuple));
-
-		if (f >= 0)
-			is_shown[f] = true;
-	}
-	for (int32 f = 0; f < schema->n_fields; f++)
-		if (!is_shown[f] && !bf_ice_is_retired(&schema->fields[f]))
-			return schema->fields[f].name;
-	return NULL;
-}
-
 /* Why the foreign table shows less than the files do, or NULL. An owner, and a role with USAGE on
  * the server, could lift both restrictions in SQL. */
 static const char *
@@ -143,7 +78,7 @@ restriction(const BifangRest *r, Oid relid, const BifangOptions *o, const BfIceT
 	if (!o->time_travel)
 		return psprintf("Foreign table %s has time_travel off, and the files show deleted rows.",
 						get_rel_name(relid));
-	column = hidden_column(relid, ice->schema);
+	column = bifang_hidden_column(relid, ice->schema);
 	return column == NULL ? NULL
 						  : psprintf("Foreign table %s does not show all of column %s. Its owner "
 									 "can change that with ALTER FOREIGN TABLE.",
