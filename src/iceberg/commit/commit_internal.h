@@ -210,6 +210,10 @@ extern bool bfi_spec_is_writable(const BfIceMetadata *m, const BfIceSpec *spec);
 /* False: its manifest lacks a field, and a NULL in its place would say that rows have NULL. */
 extern bool bfi_partition_is_whole(const BfValue *values, int32_t n);
 
+/* Describes the file of a manifest's entry for a new manifest. *out borrows from `file`. */
+extern BfStatus bfi_entry_as_new(BfArena *a, const BfIceFile *file, bool with_metrics,
+								 BfIceNewFile *out, BfError *err) BF_MUST_CHECK;
+
 /* Lines of manifests on their way into a new one; all of one spec. */
 typedef struct BfiRewrite
 {

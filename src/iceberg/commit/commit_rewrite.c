@@ -72,6 +72,28 @@ count_line(BfiRewrite *r, const BfIceFile *file, bool goes, BfError *err)
 	return BF_OK;
 }
 
+BfStatus
+bfi_entry_as_new(BfArena *a, const BfIceFile *file, bool with_metrics, BfIceNewFile *out,
+				 BfError *err)
+{
+	if (!bfi_partition_is_whole(file->partition, file->n_partition) ||
+		(file->record_count < 0 && !bf_is_logical_path(file->path)))
+		BF_FAIL(err, BF_ERR_UNSUPPORTED,
+				"the entry of %.300s lacks its partition or its count of rows, and can't be "
+				"written again",
+				file->path);
+	*out = (BfIceNewFile){.path = file->path,
+						  .format = file->format,
+						  .spec_id = file->spec_id,
+						  .n_partition = file->n_partition,
+						  .partition = file->partition,
+						  .record_count = file->record_count,
+						  .file_size = file->file_size,
+						  .content = file->content,
+						  .deletes = file->deletes};
+	return with_metrics ? bfi_entry_again(a, file, out, err) : BF_OK;
+}
+
 static BfStatus
 visit_line(void *arg, const BfIceFile *file, BfError *err)
 {
@@ -82,28 +104,12 @@ visit_line(void *arg, const BfIceFile *file, BfError *err)
 	if (file->status == BF_ICE_DELETED)
 		return BF_OK;
 	BF_TRY(bf_check_cancel(bf_arena_host(r->arena), err));
-	if (!bfi_partition_is_whole(file->partition, file->n_partition) ||
-		(file->record_count < 0 && !bf_is_logical_path(file->path)))
-		BF_FAIL(err, BF_ERR_UNSUPPORTED,
-				"the entry of %.300s lacks its partition or its count of rows, and can't be "
-				"written again",
-				file->path);
 	goes = r->goes(r->arg, file);
-	BF_TRY(count_line(r, file, goes, err));
 	BF_TRY(grow(r, err));
 	BF_NEW(r->arena, f, 1, err);
-	*f = (BfIceNewFile){.path = file->path,
-						.format = file->format,
-						.spec_id = file->spec_id,
-						.n_partition = file->n_partition,
-						.partition = file->partition,
-						.record_count = file->record_count,
-						.file_size = file->file_size,
-						.content = file->content,
-						.deletes = file->deletes};
 	/* Bounds are values of rows, which may have been deleted so that they are nowhere any more. */
-	if (!goes)
-		BF_TRY(bfi_entry_again(r->arena, file, f, err));
+	BF_TRY(bfi_entry_as_new(r->arena, file, !goes, f, err));
+	BF_TRY(count_line(r, file, goes, err));
 	r->entries[r->n++] = (BfiNewEntry){goes ? BF_ICE_DELETED : BF_ICE_EXISTING,
 									   goes ? r->snapshot_id : file->snapshot_id,
 									   file->sequence_number,

@@ -67,7 +67,6 @@ note_entry(void *arg, const BfIceFile *file, BfError *err)
 	Replay *r = arg;
 	bool data = file->content == BF_ICE_DATA;
 	Added *added = data ? &r->data : &r->deletes;
-	BfIceNewFile *f;
 	int64_t *fate;
 
 	if (file->status == BF_ICE_EXISTING || file->snapshot_id != r->s->id)
@@ -81,17 +80,7 @@ note_entry(void *arg, const BfIceFile *file, BfError *err)
 	if (file->status == BF_ICE_DELETED)
 		return BF_OK;
 	BF_DATA(err, added->n < r->capacity, -1, "a manifest adds more files than its list says");
-	f = &added->files[added->n++];
-	*f = (BfIceNewFile){.path = file->path,
-						.format = file->format,
-						.spec_id = file->spec_id,
-						.n_partition = file->n_partition,
-						.partition = file->partition,
-						.record_count = file->record_count,
-						.file_size = file->file_size,
-						.content = file->content,
-						.deletes = file->deletes};
-	return bfi_entry_again(r->m->arena, file, f, err);
+	return bfi_entry_as_new(r->m->arena, file, true, &added->files[added->n++], err);
 }
 
 static BfStatus

@@ -38,22 +38,6 @@ bf_late_find_inputs(BfArena *a, const BfIceDataFile *const *inputs, int32_t n,
 	return BF_OK;
 }
 
-static bool
-are_same(BfIceDeletes a, BfIceDeletes b)
-{
-	for (int32_t i = 0; a.n == b.n && i < a.n; i++)
-		if (strcmp(a.files[i]->path, b.files[i]->path) != 0 ||
-			a.files[i]->vector_offset != b.files[i]->vector_offset)
-			return false;
-	return a.n == b.n;
-}
-
-bool
-bf_late_deletes_are_same(const BfIceDataFile *x, const BfIceDataFile *y)
-{
-	return are_same(x->own, y->own) && are_same(x->position, y->position);
-}
-
 typedef struct Difference
 {
 	const BfRows *old;

@@ -17,8 +17,6 @@ extern BfIceDataFile bf_file_as_planned(const BfIceNewFile *f);
 extern BfStatus bf_late_find_inputs(BfArena *a, const BfIceDataFile *const *inputs, int32_t n,
 									const BfIcePlan *plan, const BfIceDataFile ***found,
 									BfError *err) BF_MUST_CHECK;
-/* Do two states of a file have the same position deletes? */
-extern bool bf_late_deletes_are_same(const BfIceDataFile *x, const BfIceDataFile *y);
 /*
  * Adds the rows that are deleted in `now` but not in `old` to the empty set `added`. *is_superset
  * is false if deleted rows are back, because another engine has rolled main back.

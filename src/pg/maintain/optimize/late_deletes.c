@@ -10,6 +10,7 @@
 #include "miscadmin.h"
 
 #include "iceberg/commit/commit_thin.h"
+#include "iceberg/commit/file_changes.h"
 #include "lake/maintain/late_deletes.h"
 #include "pg/dml/files/delete_files.h"
 #include "pg/scan/read/stored_rows.h"
@@ -124,7 +125,7 @@ bifang_pass_late_deletes(const BifangPass *p, const BifangTable *t, const BfIceP
 		inputs[i].own = now[i]->own;
 		inputs[i].position = now[i]->position;
 		out->inputs[out->n_inputs++] = &inputs[i];
-		if (bf_late_deletes_are_same(p->done[i], now[i]))
+		if (bf_ice_same_position_deletes(p->done[i], now[i]))
 			continue;
 		old = deleted_positions(p, set, *p->done[i]);
 		all = deleted_positions(p, set, *now[i]);
