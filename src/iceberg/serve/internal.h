@@ -186,7 +186,18 @@ typedef struct BfiBuilder
 	json_t *removed;	 /* ids of the snapshots that the request removes */
 	json_t *statistics[BFI_N_STATISTICS]; /* table and partition statistics files, by snapshot id */
 	json_t *keys; /* encryption keys by id; NULL until an update touches a key */
+	/* True if snapshots may have sequence numbers and row ids that are taken. See rebase.h. */
+	bool takes_used_numbers;
 } BfiBuilder;
+
+/* In the summary of a rebased snapshot: the manifest list that the engine sent. */
+#define BFI_REBASED_LIST "bifang.rebased-list"
+
+/* bf_ice_serve_update() with the arena and the base in a new builder. See serve.c. */
+extern BfStatus bfi_serve_update(BfiBuilder *b, const char *base_location, const json_t *request,
+								 BfIceUpdated *out, BfError *err) BF_MUST_CHECK;
+/* True if main has gained only our own snapshots since this one, or since its beginning for -1. */
+extern bool bfi_only_ours_since(const BfIceMetadata *m, int64_t snapshot_id);
 
 /*
  * Applies one update of a commit request. If a function serves several actions, `kind` selects the

@@ -4,6 +4,7 @@
 #include "iceberg/serve/serve.h"
 
 #include "base/ascii.h"
+#include "base/same_text.h"
 #include "iceberg/commit/write_properties.h"
 #include "iceberg/serve/internal.h"
 #include "iceberg/spec/json.h"
@@ -356,8 +357,9 @@ is_repetition(const BfIceMetadata *base, const json_t *request)
 
 		if (!has_action(json_array_get(updates, i), "add-snapshot"))
 			continue;
-		if (s == NULL || s->manifest_list == NULL || list == NULL ||
-			strcmp(s->manifest_list, list) != 0)
+		if (s == NULL || list == NULL ||
+			(!bf_same_text(s->manifest_list, list) &&
+			 !bf_same_text(bf_ice_summary(s, BFI_REBASED_LIST), list)))
 			return false;
 		found = true;
 	}
@@ -366,27 +368,35 @@ is_repetition(const BfIceMetadata *base, const json_t *request)
 }
 
 BfStatus
-bf_ice_serve_update(BfArena *a, const BfIceMetadata *base, const char *base_location,
-					const json_t *request, BfIceUpdated *out, BfError *err)
+bfi_serve_update(BfiBuilder *b, const char *base_location, const json_t *request, BfIceUpdated *out,
+				 BfError *err)
 {
 	static const BfiMember members[] = {
 		{"requirements", BFI_OBJECTS, false}, {"updates", BFI_OBJECTS, true}, {0}};
 	const json_t *updates = json_object_get(request, "updates");
 	const json_t *version = first_update(updates, "upgrade-format-version");
-	BfiBuilder b = {.arena = a, .base = base};
+	const BfIceMetadata *base = b->base;
 
 	*out = (BfIceUpdated){(BfIceMetadata *) (uintptr_t) base, 0};
 	BF_TRY(bfi_shape_check(request, "request", members, err));
 	if (base != NULL && is_repetition(base, request))
 		return BF_OK;
 	BF_TRY(begin(
-		&b, version != NULL ? bfi_tree_number(version, "format-version") : DEFAULT_FORMAT_VERSION,
+		b, version != NULL ? bfi_tree_number(version, "format-version") : DEFAULT_FORMAT_VERSION,
 		err));
-	BF_TRY(bfi_requirements_check(&b, json_object_get(request, "requirements"), err));
+	BF_TRY(bfi_requirements_check(b, json_object_get(request, "requirements"), err));
 	for (size_t i = 0; i < json_array_size(updates); i++)
-		BF_TRY(apply(&b, json_array_get(updates, i), err));
-	out->effects = b.effects;
-	return b.effects != 0 ? finish(&b, base_location, &out->metadata, err) : BF_OK;
+		BF_TRY(apply(b, json_array_get(updates, i), err));
+	out->effects = b->effects;
+	return b->effects != 0 ? finish(b, base_location, &out->metadata, err) : BF_OK;
+}
+
+BfStatus
+bf_ice_serve_update(BfArena *a, const BfIceMetadata *base, const char *base_location,
+					const json_t *request, BfIceUpdated *out, BfError *err)
+{
+	return bfi_serve_update(&(BfiBuilder){.arena = a, .base = base}, base_location, request, out,
+							err);
 }
 
 /* ---- new tables ---- */
@@ -456,12 +466,14 @@ bf_ice_serve_create(BfArena *a, const json_t *request, const char *location, BfI
 	return finish(&b, NULL, out, err);
 }
 
+/* Format version 1 has no delete files, so an engine has to copy data files there. */
 BfStatus
 bf_ice_serve_add_defaults(const BfIceMetadata *m, BfIceProperties defaults, const char *except,
 						  BfError *err)
 {
 	for (int32_t i = 0; i < defaults.n; i++)
-		if (bf_ice_property(m, defaults.keys[i]) == NULL && strcmp(defaults.keys[i], except) != 0)
+		if (bf_ice_property(m, defaults.keys[i]) == NULL && strcmp(defaults.keys[i], except) != 0 &&
+			(m->format_version > 1 || strcmp(defaults.values[i], "merge-on-read") != 0))
 			BF_TRY(bfi_json_set(json_object_get(m->json, "properties"), defaults.keys[i],
 								json_string(defaults.values[i]), err));
 	return BF_OK;

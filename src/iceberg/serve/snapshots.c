@@ -4,8 +4,10 @@
  * Removed snapshots are only noted, and leave the lists in one pass at the end. The snapshot log
  * gets one entry at most, since no reader can have seen a head that the same request replaced.
  */
+#include "base/same_text.h"
 #include "iceberg/serve/internal.h"
 #include "iceberg/spec/json.h"
+#include "iceberg/table/history.h"
 
 static const char *const statistics_keys[BFI_N_STATISTICS] = {"statistics", "partition-statistics"};
 
@@ -26,6 +28,30 @@ static bool
 exists(const BfiBuilder *b, int64_t id)
 {
 	return was_there(b, id) && !bfi_tree_has_id(b->removed, id);
+}
+
+/* A table's first commit of logical files gives main an empty snapshot, which has no marker. */
+static bool
+is_ours(const BfIceSnapshot *s)
+{
+	return bf_ice_summary(s, BF_ICE_WRITER) != NULL ||
+		   (s->parent_id == -1 && bf_same_text(bf_ice_summary(s, "total-data-files"), "0"));
+}
+
+bool
+bfi_only_ours_since(const BfIceMetadata *m, int64_t snapshot_id)
+{
+	int64_t id = m->snapshots.current_id;
+
+	for (int32_t steps = 0; id != snapshot_id && steps < m->snapshots.n; steps++)
+	{
+		const BfIceSnapshot *s = bf_ice_snapshot(m, id);
+
+		if (s == NULL || !is_ours(s))
+			return false;
+		id = bf_ice_gap(s).ancestor_id;
+	}
+	return id == snapshot_id;
 }
 
 /* Old writers name the head of main only in current-snapshot-id. */
@@ -97,7 +123,7 @@ take_sequence_number(const BfiBuilder *b, const json_t *snapshot, bool has_paren
 
 	BF_DATA(err, is_v1 ? number == 0 : number >= 0 && number < INT64_MAX, -1,
 			"snapshot: this table cannot have the sequence number %lld", (long long) number);
-	if (!is_v1 && has_parent && number <= last)
+	if (!is_v1 && has_parent && number <= last && !b->takes_used_numbers)
 		BF_FAIL(err, BF_ERR_CONFLICT,
 				"the snapshot has the sequence number %lld, but the table has reached %lld",
 				(long long) number, (long long) last);
@@ -117,7 +143,7 @@ take_row_ids(const BfiBuilder *b, const json_t *snapshot, BfError *err)
 	BF_TRY(bfi_shape_check(snapshot, "snapshot", members, err));
 	BF_DATA(err, first >= 0 && n >= 0 && n <= INT64_MAX - first, -1,
 			"snapshot: its row ids are out of range");
-	if (first < next)
+	if (first < next && !b->takes_used_numbers)
 		BF_FAIL(err, BF_ERR_CONFLICT,
 				"the snapshot has the first row id %lld, but the table has reached %lld",
 				(long long) first, (long long) next);
@@ -265,7 +291,7 @@ take_blobs(BfArena *a, json_t *file, BfError *err)
 	return BF_OK;
 }
 
-/* Trino sets the statistics of its INSERT in a second commit, when its snapshot is the head. */
+/* Trino sets the statistics of its INSERT in a second commit, which a flush can precede. */
 BfStatus
 bfi_set_statistics(BfiBuilder *b, int kind, const json_t *update, BfError *err)
 {
@@ -289,7 +315,7 @@ bfi_set_statistics(BfiBuilder *b, int kind, const json_t *update, BfError *err)
 	id = bfi_tree_number(file, "snapshot-id");
 	if (json_equal(file, json_object_get(b->statistics[kind], bfi_id_key(id).text)))
 		return BF_OK;
-	if (bfi_tree_has_id(b->added, id) || (b->base != NULL && id == b->base->snapshots.current_id))
+	if (bfi_tree_has_id(b->added, id) || (b->base != NULL && bfi_only_ours_since(b->base, id)))
 		b->effects |= BF_ICE_CHANGES_ROWS;
 	else
 		b->effects |= BF_ICE_CHANGES_TABLE;
