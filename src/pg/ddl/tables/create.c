@@ -355,11 +355,18 @@ private_properties(const BifangOptions *o, int more)
 	return p;
 }
 
+/* With Iceberg's defaults, Spark and Trino refuse to change rows beside another writer's inserts.
+ */
+static const char *const beside_writers[][2] = {
+	{"write.delete.mode", "merge-on-read"},		  {"write.update.mode", "merge-on-read"},
+	{"write.merge.mode", "merge-on-read"},		  {"write.delete.isolation-level", "snapshot"},
+	{"write.update.isolation-level", "snapshot"}, {"write.merge.isolation-level", "snapshot"}};
+
 /* With room for `more`. */
 static Properties
 default_properties(const BifangOptions *o, int more)
 {
-	Properties p = private_properties(o, more + 4);
+	Properties p = private_properties(o, more + 4 + (int) lengthof(beside_writers));
 
 	/* Each commit writes a metadata file, so tables that are ours from the start don't keep all. */
 	if (!bifang_options_outside(o))
@@ -374,6 +381,9 @@ default_properties(const BifangOptions *o, int more)
 		if (o->logical_files != BF_LOGICAL_BRANCH)
 			add_property(&p, BF_ICE_PRIVATE_BRANCH, "0");
 	}
+	if (!bifang_options_outside(o) && bifang_release_is_reached(BIFANG_RELEASE_0_6))
+		for (size_t i = 0; i < lengthof(beside_writers); i++)
+			add_property(&p, beside_writers[i][0], beside_writers[i][1]);
 	return p;
 }
 
