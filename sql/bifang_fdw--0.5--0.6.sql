@@ -264,6 +264,17 @@ CREATE FUNCTION bifang.relation_size(original regprocedure, relation regclass, f
 COMMENT ON FUNCTION bifang.relation_size(regprocedure, regclass, text) IS 'Stands for pg_relation_size, pg_table_size and pg_total_relation_size in query plans.';
 GRANT EXECUTE ON FUNCTION bifang.relation_size(regprocedure, regclass, text) TO PUBLIC;
 
+CREATE UNLOGGED TABLE bifang.engine_load (
+	client text,
+	table_id bigint,
+	metadata_location text NOT NULL,
+	loaded_at timestamptz NOT NULL,
+	PRIMARY KEY (client, table_id)
+) USING heap;
+CREATE INDEX engine_load_age ON bifang.engine_load (loaded_at);
+COMMENT ON TABLE bifang.engine_load IS 'The state of a table that a client of the REST catalog has loaded for its running statement.';
+REVOKE ALL ON bifang.engine_load FROM PUBLIC;
+
 CREATE TABLE bifang.recorded_size (
 	table_id bigint PRIMARY KEY,
 	bytes bigint NOT NULL,

@@ -2,9 +2,8 @@
  * pg/rest/commit.c: the commits of engines.
  *
  * A commit ends in the UPDATE of bifang.iceberg_tables that an engine sends through JDBC, so the
- * same triggers guard the log and the pending deletes (dml/change/guard.c). If a flush has moved
- * the pointer meanwhile, the request is applied again to the new state, where its requirements
- * decide.
+ * same triggers guard the log and the pending deletes (dml/change/guard.c). If only our own
+ * snapshots have come since the engine's load, the commit is first put on top of them (rebase.h).
  */
 #include "pg/rest/internal.h"
 
@@ -15,6 +14,8 @@
 #include "iceberg/table/table.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/store/access.h"
+#include "pg/rest/rebase.h"
+#include "pg/rest/statements.h"
 #include "pg/server/backup.h"
 #include "pg/server/files.h"
 #include "pg/server/lists.h"
@@ -27,6 +28,9 @@ typedef struct Commit
 {
 	BifangName name;
 	const json_t *request;
+	BfIceRebase *rebase; /* NULL unless the request has to go on top of our snapshots */
+	BfError conflict;	 /* why it has to */
+	BfIceSince on_main;	 /* the snapshots that it adds to main */
 
 	/* The table's state afterwards. */
 	const BfIceMetadata *metadata;
@@ -54,11 +58,9 @@ is_written_here(const BifangRestTable *t, const BfIceMetadata *m)
 }
 
 static void
-check_rows(BifangRest *r, const BifangRestTable *t, const BfIceMetadata *base,
-		   const BfIceMetadata *next)
+check_rows(BifangRest *r, const BifangRestTable *t, BfIceSince since)
 {
 	const BifangLakeTable *row = &t->table.row;
-	const BfIceSince since = bf_ice_serve_new_on_main(base, next);
 
 	if (!since.whole)
 		bifang_rest_require(r, t, BIFANG_REST_ALTER, "roll back");
@@ -71,13 +73,13 @@ check_rows(BifangRest *r, const BifangRestTable *t, const BfIceMetadata *base,
 
 static void
 check_changes(BifangRest *r, const BifangRestTable *t, const BfIceMetadata *base,
-			  const BfIceUpdated *updated)
+			  const BfIceUpdated *updated, BfIceSince on_main)
 {
 	BfIceMetadata *next = updated->metadata;
 
 	if (updated->effects & BF_ICE_CHANGES_TABLE)
 		bifang_rest_require(r, t, BIFANG_REST_ALTER, "change the definition or the history of");
-	check_rows(r, t, base, next);
+	check_rows(r, t, on_main);
 	bifang_rest_check_unmoved(r, t->table.ice);
 	if (strcmp(base->uuid, next->uuid) != 0)
 		bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST, "The uuid of a table cannot change");
@@ -119,10 +121,8 @@ store_for_writing(const BifangRestTable *t)
 /* The trigger lets pending deletes follow their rows, and for that waits for open transactions. It
  * would do so with the catalog's row locked, which no flush could pass. */
 static void
-wait_for_deleters(const BifangLakeTable *row, const BfIceMetadata *base, const BfIceMetadata *next)
+wait_for_deleters(const BifangLakeTable *row, BfIceSince since)
 {
-	const BfIceSince since = bf_ice_serve_new_on_main(base, next);
-
 	if (!since.whole || (since.effects & ~(uint32) BF_ICE_APPENDS) != 0)
 		(void) bifang_lock_rows(row->id, BIFANG_ROWS_MOVE, true);
 }
@@ -179,6 +179,62 @@ check_still_readable(BfArena *a, BfIceCache *cache, const BfIceTable *before,
 	return old_status;
 }
 
+/* Applies the request in memory, as the engine has meant it. */
+static BfIceUpdated
+apply_request(BifangRest *r, const BifangRestTable *t, const BfIceMetadata *base, Commit *c)
+{
+	const char *location = bifang_rest_location(t->table.row.metadata_location);
+	BfIceUpdated updated;
+	BfError err = {0};
+	BfStatus status = bf_ice_serve_update(r->arena, base, location, c->request, &updated, &err);
+
+	c->rebase = NULL;
+	c->conflict = err;
+	bf_error_clear(&err);
+	if (status == BF_ERR_CONFLICT && is_written_here(t, base) &&
+		bf_ice_rebase_new(r->arena, t->table.ice, base, c->request, &updated, &c->rebase, &err) ==
+			BF_OK)
+		status = BF_OK;
+	bifang_rest_check(r, status, &c->conflict);
+	c->on_main = c->rebase != NULL ? bf_ice_rebase_on_main(c->rebase)
+								   : bf_ice_serve_new_on_main(base, updated.metadata);
+	return updated;
+}
+
+/* Returns the metadata with the request's snapshots on top of ours. */
+static BfIceMetadata *
+rebased(BifangRest *r, const BifangRestTable *t, BfStore *store, const BfIceMetadata *base,
+		const Commit *c)
+{
+	const char *location = bifang_rest_location(t->table.row.metadata_location);
+	const json_t *request = bifang_rest_rebase(r, &t->table, store, c->rebase, &c->conflict);
+	BfIceUpdated updated;
+	BfError err = {0};
+
+	bifang_rest_check(r, bf_ice_serve_update(r->arena, base, location, request, &updated, &err),
+					  &err);
+	return updated.metadata;
+}
+
+/* Returns false if the pointer has moved. It is locked then too, so that steady flushes cannot
+ * starve the commit. */
+static bool
+lock_pointer(const BifangLakeTable *row)
+{
+	if (bifang_catalog_lock_pointer(row))
+		return true;
+	(void) bifang_rest_sql(
+		"SELECT FROM bifang.iceberg_tables WHERE table_id = $1::bigint FOR NO KEY UPDATE",
+		psprintf(INT64_FORMAT, row->id), NULL);
+	return false;
+}
+
+static bool
+adds_delete_files(BfIceSince on_main)
+{
+	return on_main.oldest != NULL && bf_ice_summary(on_main.oldest, "added-delete-files") != NULL;
+}
+
 /* Returns false if the pointer has moved since the table was read. */
 static bool
 try_commit(BifangRest *r, Commit *c)
@@ -192,23 +248,25 @@ try_commit(BifangRest *r, Commit *c)
 	BfStatus status;
 
 	bifang_rest_require(r, t, BIFANG_REST_WRITE, "write to");
-	status = bf_ice_serve_update(r->arena, base, bifang_rest_location(row->metadata_location),
-								 c->request, &updated, &err);
-	bifang_rest_check(r, status, &err);
+	updated = apply_request(r, t, base, c);
 	c->metadata = updated.metadata;
 	c->metadata_path = row->metadata_location;
 	if (updated.effects == 0)
 		return true;
-	check_changes(r, t, base, &updated);
+	check_changes(r, t, base, &updated, c->on_main);
 	bifang_rest_lock_relations(t, base, updated.metadata);
 	/* The trigger refuses the commit while a writer is open, so wait for the writers here. */
 	if (!bf_ice_serve_keeps_rows_valid(base, updated.metadata))
 		(void) bifang_lock_table(row->id, BIFANG_TABLE_DROP);
 	(void) bifang_lock_table(row->id, BIFANG_TABLE_WRITE);
 	store = store_for_writing(t);
-	wait_for_deleters(row, base, updated.metadata);
-	if (!bifang_catalog_lock_pointer(row))
+	wait_for_deleters(row, c->on_main);
+	if (!lock_pointer(row))
 		return false;
+	bifang_rest_forget_load(r, row->id);
+	r->row_conflict_is_final = bifang_rest_is_of_statement(r) && adds_delete_files(c->on_main);
+	if (c->rebase != NULL)
+		c->metadata = updated.metadata = rebased(r, t, store, base, c);
 	c->metadata_path = move_pointer(r, row, store, updated.metadata);
 	if (t->foreign_tables != NIL)
 	{

@@ -316,6 +316,9 @@ answer_error(BifangRest *r, ErrorData *e)
 	else if (e->sqlerrcode == ERRCODE_FDW_TABLE_NOT_FOUND)
 		bifang_rest_set_error(r, BF_SERVE_NO_TABLE,
 							  psprintf("Table does not exist: %s", e->message));
+	else if (e->sqlerrcode == ERRCODE_T_R_SERIALIZATION_FAILURE && r->row_conflict_is_final)
+		bifang_rest_set_error(r, BF_SERVE_BAD_REQUEST,
+							  psprintf("The %s. Repeat the statement.", e->message));
 	else
 		ReThrowError(with_whose_mapping(e));
 }

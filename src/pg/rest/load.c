@@ -6,6 +6,7 @@
 #include "access/xlog.h"
 
 #include "iceberg/serve/load_result.h"
+#include "pg/rest/statements.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 
@@ -108,10 +109,9 @@ bifang_rest_put_table(BifangRest *r, const BifangRestTable *t)
 
 /* Operations ----------------------------------------------------------------------------------- */
 
-void
-bifang_rest_load_table(BifangRest *r)
+static void
+load_newest(BifangRest *r, BifangName name)
 {
-	const BifangName name = bifang_rest_path_table(r);
 	const json_t *flushed = json_object_get(r->parameters, "flushed");
 	const BifangRestTable *t = bifang_rest_open(r, name);
 	const bool must_test = flushed != NULL ? json_integer_value(flushed) != t->table.row.id
@@ -123,7 +123,19 @@ bifang_rest_load_table(BifangRest *r)
 	if (is_early || tested->table.row.id != t->table.row.id)
 		r->status = STATUS_TOO_EARLY;
 	else
+	{
 		bifang_rest_put_table(r, tested);
+		bifang_rest_record_load(r, tested);
+	}
+}
+
+void
+bifang_rest_load_table(BifangRest *r)
+{
+	const BifangName name = bifang_rest_path_table(r);
+
+	if (!bifang_rest_repeat_load(r, name))
+		load_newest(r, name);
 }
 
 void

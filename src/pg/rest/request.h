@@ -39,6 +39,10 @@ typedef struct BifangRest
 	bool has_usage;	   /* the role has USAGE on the server */
 	bool owns_catalog; /* the role has the rights of the owner of the catalog's server */
 
+	/* A conflict over a row gets a status that Java does not retry. Its retry of a DELETE would
+	 * name the same positions, succeed, and miss the row's new version. */
+	bool row_conflict_is_final;
+
 	int status; /* the response's HTTP status */
 	const char *etag;
 	StringInfoData answer;

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "base/ascii.h"
+#include "base/map.h"
 #include "base/text.h"
 #include "rest/protocol/url.h"
 
@@ -255,8 +256,22 @@ read_warehouse(BfArena *a, BfView prefix, BfApiRequest *request, BfError *err)
 	return BF_OK;
 }
 
-BfStatus
-bf_api_route(BfArena *a, const BfApiHead *head, BfApiRequest *out, BfError *err)
+/* A client is known by its token. A password must not get into the parameters, even as a hash. */
+static BfStatus
+put_client(BfBuffer *b, const char *authorization, BfError *err)
+{
+	static const char bearer[] = "Bearer ";
+
+	if (authorization == NULL || strncmp(authorization, bearer, strlen(bearer)) != 0)
+		return BF_OK;
+	BF_TRY(put_key(b, "client", err));
+	return bf_text_number(b, (int64_t) (bf_hash(0, authorization, strlen(authorization)) >> 1),
+						  err);
+}
+
+static BfStatus
+read_request(BfArena *a, const BfApiHead *head, bool is_of_statement, BfApiRequest *out,
+			 BfError *err)
 {
 	Segments segments = {0};
 	const char *names;
@@ -282,5 +297,20 @@ bf_api_route(BfArena *a, const BfApiHead *head, BfApiRequest *out, BfError *err)
 	}
 	if (out->route->kind == BF_API_LOAD && renews_keys(head))
 		BF_TRY(put_renewal(a, b, head, err));
+	if (is_of_statement)
+		BF_TRY(put_client(b, head->authorization, err));
 	return bf_text_end(b, &out->members, err);
+}
+
+/* Every route also exists below /statements; see pg/rest/statements.h. */
+BfStatus
+bf_api_route(BfArena *a, const BfApiHead *head, BfApiRequest *out, BfError *err)
+{
+	static const char base[] = "/statements/";
+	const bool is_of_statement = strncmp(head->target, base, strlen(base)) == 0;
+	BfApiHead below = *head;
+
+	if (is_of_statement)
+		below.target += strlen(base) - 1;
+	return read_request(a, &below, is_of_statement, out, err);
 }
