@@ -1,4 +1,4 @@
-// A streaming read of Flink, which prints the first column of each row of public.clicks. The variable CATALOG_URI names the catalog.
+// A streaming read of Flink, which prints the first column of each row of the table that its argument names. The variable CATALOG_URI names the catalog.
 import java.time.Duration;
 import java.util.Map;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
@@ -17,7 +17,7 @@ public class Stream {
         var properties = Map.of("uri", System.getenv("CATALOG_URI"), "warehouse", "lake", "credential", "engine:secret");
         var catalog = CatalogLoader.rest("lake", new org.apache.hadoop.conf.Configuration(), properties);
         var source = IcebergSource.forRowData()
-            .tableLoader(TableLoader.fromCatalog(catalog, TableIdentifier.of("public", "clicks")))
+            .tableLoader(TableLoader.fromCatalog(catalog, TableIdentifier.of("public", arguments[0])))
             .streaming(true)
             .streamingStartingStrategy(StreamingStartingStrategy.TABLE_SCAN_THEN_INCREMENTAL)
             .monitorInterval(Duration.ofSeconds(1))

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Real clients against bifang_rest. run.sh starts the server, and describes the arguments and the variables.
 
-Each engine takes up to five steps:
+Each engine takes these steps, and those of beside.py:
 
     reads      after each commit in PostgreSQL, the engine's next query equals a heap twin
     tokens     it outlives its token
@@ -34,7 +34,7 @@ from read_all import check, counts, finish
 HERE = Path(__file__).parent
 PEERS, WORK, LOGS = (Path(os.environ[name]) for name in ("PEERS", "WORK", "LOGS"))
 COMMITS, KILLS = int(os.environ.get("REST_COMMITS", "200")), int(os.environ.get("REST_KILLS", "8"))
-STEPS = os.environ.get("STEPS", "reads documents writes crashes tokens").split()
+STEPS = os.environ.get("STEPS", "reads documents writes orders beside crashes tokens").split()
 PATIENCE_SECONDS = 300
 TOKEN_SECONDS = 15
 JAVA = ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "--add-opens=java.base/java.util=ALL-UNNAMED", "--add-opens=java.base/java.lang=ALL-UNNAMED"]
@@ -491,7 +491,7 @@ def flink(program: Program) -> None:
     sql("CREATE FOREIGN TABLE clicks (id int) SERVER lake; CREATE TABLE clicks_twin (id int); GRANT SELECT ON clicks TO engine")
     click()
     with open(output, "w") as rows, open(LOGS / "flink.log", "w") as log:
-        stream = subprocess.Popen(java("Stream", "flink"), stdout=rows, stderr=log)
+        stream = subprocess.Popen([*java("Stream", "flink"), "clicks"], stdout=rows, stderr=log)
     try:
         wait_until("Flink streams", streamed)
         with Engine("pyiceberg") as engine, repeating(click, 0.3):
@@ -536,12 +536,17 @@ def keys() -> None:
 
 
 def run_part(name: str, program: Program) -> None:
+    import beside
+
     if name == "kit":
         kit()
     elif name == "keys":
         keys()
     elif name == "flink":
-        flink(program)
+        if "crashes" in STEPS:
+            flink(program)
+        if "beside" in STEPS:
+            beside.beside_flink(program)
     else:
         with Engine(name) as engine:
             if "reads" in STEPS:
@@ -552,6 +557,10 @@ def run_part(name: str, program: Program) -> None:
                 documents(engine)
             if "writes" in STEPS and name in CHANGES:
                 writes(engine)
+            if "orders" in STEPS and name in ("pyiceberg", "duckdb"):
+                beside.orders(engine)
+            if "beside" in STEPS and name in CHANGES:
+                beside.beside(engine, program)
             if "crashes" in STEPS and name in CHANGES:
                 lost_answer(engine, program)
                 crashes(engine, program)

@@ -111,7 +111,13 @@ def spark() -> Iterator[Run]:
         provider = iceberg.aws.AwsClientProperties(properties).credentialsProvider("expired", "expired", "expired")
         return [provider.resolveCredentials().accessKeyId() != "expired"]
 
-    yield lambda statement: renew(statement.split()[1]) if statement.startswith("RENEW") else session.sql(statement).collect()
+    def run(statement: str) -> list[Any]:
+        word, *rest = statement.split()
+        if word == "SINCE":
+            return session.read.option("start-snapshot-id", rest[0]).format("iceberg").load(rest[1]).collect()
+        return renew(rest[0]) if word == "RENEW" else session.sql(statement).collect()
+
+    yield run
     session.stop()
 
 

@@ -4,8 +4,9 @@
 #   test/rest/run.sh quick          the first four, with 20 commits: for CI
 #   test/rest/run.sh together       the features together on MinIO, for DURATION seconds (3600), with PAUSE seconds between steps (3)
 #   REST_COMMITS                    how many commits each engine must see (200)
+#   REST_STATEMENTS                 how many statements each engine runs beside PostgreSQL's writes (50)
 #   REST_KILLS                      how often the server or the program is killed under each writing engine (8)
-#   STEPS                           only these steps of an engine: reads documents writes crashes tokens
+#   STEPS                           only these steps of an engine: reads documents writes orders beside crashes tokens
 #   PEERS                           where the engines are installed (build/peers)
 # It needs Java, Maven, Python and, for Trino, micromamba. What cannot be had is skipped, loudly and counted.
 # shellcheck source=test/lib.sh
@@ -15,7 +16,7 @@
 
 [ -x "$PGBIN/bifang_rest" ] || skip "bifang_rest is not built"
 if [ "$*" = quick ]; then
-	export REST_COMMITS=${REST_COMMITS:-20} REST_KILLS=${REST_KILLS:-2}
+	export REST_COMMITS=${REST_COMMITS:-20} REST_KILLS=${REST_KILLS:-2} REST_STATEMENTS=${REST_STATEMENTS:-20}
 	set -- kit pyiceberg duckdb clickhouse
 fi
 [ $# -gt 0 ] || set -- kit pyiceberg duckdb clickhouse spark trino flink keys
