@@ -75,6 +75,9 @@ list_entry(BfArena *a, const BfAvroValue *record, BfIceManifest *m, BfError *err
 	BF_TRY(bfi_record_number(record, 514, "deleted_rows_count", NULL, &unknown, &m->deleted_rows,
 							 err));
 	BF_TRY(bfi_record_number(record, 520, "first_row_id", NULL, &unknown, &m->first_row_id, err));
+	/* Delete files have no row ids, and DuckDB 1.5 can write any number for them. */
+	if (m->deletes)
+		m->first_row_id = -1;
 	BF_DATA(err, m->first_row_id >= -1, -1, "first_row_id %lld is negative",
 			(long long) m->first_row_id);
 	if (key != NULL && (key->schema->type == BF_AVRO_BYTES || key->schema->type == BF_AVRO_FIXED))
