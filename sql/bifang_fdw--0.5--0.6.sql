@@ -269,6 +269,7 @@ CREATE UNLOGGED TABLE bifang.engine_load (
 	table_id bigint,
 	metadata_location text NOT NULL,
 	loaded_at timestamptz NOT NULL,
+	refreshes integer NOT NULL,
 	PRIMARY KEY (client, table_id)
 ) USING heap;
 CREATE INDEX engine_load_age ON bifang.engine_load (loaded_at);

@@ -196,8 +196,6 @@ typedef struct BfiBuilder
 /* bf_ice_serve_update() with the arena and the base in a new builder. See serve.c. */
 extern BfStatus bfi_serve_update(BfiBuilder *b, const char *base_location, const json_t *request,
 								 BfIceUpdated *out, BfError *err) BF_MUST_CHECK;
-/* True if main has gained only our own snapshots since this one, or since its beginning for -1. */
-extern bool bfi_only_ours_since(const BfIceMetadata *m, int64_t snapshot_id);
 
 /*
  * Applies one update of a commit request. If a function serves several actions, `kind` selects the

@@ -48,7 +48,7 @@ move_requirement(BfIceRebase *r, BfError *err)
 
 		if (!bf_same_text(bf_ice_json_text(requirement, "type"), "assert-ref-snapshot-id") ||
 			!bf_same_text(bf_ice_json_text(requirement, "ref"), BF_ICE_BRANCH_MAIN) ||
-			seen_id == head_id || !bfi_only_ours_since(r->base, seen_id))
+			seen_id == head_id || !bf_ice_only_ours_since(r->base, seen_id))
 			continue;
 		r->seen_id = seen_id;
 		BF_TRY(bfi_json_set(requirement, "snapshot-id", json_integer(head_id), err));

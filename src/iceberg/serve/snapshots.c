@@ -4,10 +4,9 @@
  * Removed snapshots are only noted, and leave the lists in one pass at the end. The snapshot log
  * gets one entry at most, since no reader can have seen a head that the same request replaced.
  */
-#include "base/same_text.h"
 #include "iceberg/serve/internal.h"
+#include "iceberg/serve/validate.h"
 #include "iceberg/spec/json.h"
-#include "iceberg/table/history.h"
 
 static const char *const statistics_keys[BFI_N_STATISTICS] = {"statistics", "partition-statistics"};
 
@@ -28,30 +27,6 @@ static bool
 exists(const BfiBuilder *b, int64_t id)
 {
 	return was_there(b, id) && !bfi_tree_has_id(b->removed, id);
-}
-
-/* A table's first commit of logical files gives main an empty snapshot, which has no marker. */
-static bool
-is_ours(const BfIceSnapshot *s)
-{
-	return bf_ice_summary(s, BF_ICE_WRITER) != NULL ||
-		   (s->parent_id == -1 && bf_same_text(bf_ice_summary(s, "total-data-files"), "0"));
-}
-
-bool
-bfi_only_ours_since(const BfIceMetadata *m, int64_t snapshot_id)
-{
-	int64_t id = m->snapshots.current_id;
-
-	for (int32_t steps = 0; id != snapshot_id && steps < m->snapshots.n; steps++)
-	{
-		const BfIceSnapshot *s = bf_ice_snapshot(m, id);
-
-		if (s == NULL || !is_ours(s))
-			return false;
-		id = bf_ice_gap(s).ancestor_id;
-	}
-	return id == snapshot_id;
 }
 
 /* Old writers name the head of main only in current-snapshot-id. */
@@ -315,7 +290,7 @@ bfi_set_statistics(BfiBuilder *b, int kind, const json_t *update, BfError *err)
 	id = bfi_tree_number(file, "snapshot-id");
 	if (json_equal(file, json_object_get(b->statistics[kind], bfi_id_key(id).text)))
 		return BF_OK;
-	if (bfi_tree_has_id(b->added, id) || (b->base != NULL && bfi_only_ours_since(b->base, id)))
+	if (bfi_tree_has_id(b->added, id) || (b->base != NULL && bf_ice_only_ours_since(b->base, id)))
 		b->effects |= BF_ICE_CHANGES_ROWS;
 	else
 		b->effects |= BF_ICE_CHANGES_TABLE;

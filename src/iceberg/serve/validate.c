@@ -7,6 +7,7 @@
 #include "iceberg/serve/validate.h"
 
 #include "base/sort.h"
+#include "base/same_text.h"
 #include "iceberg/serve/internal.h"
 #include "iceberg/spec/json.h"
 #include "vec/batch.h"
@@ -143,6 +144,30 @@ bfi_validate_schema(BfArena *a, const json_t *schema, int64_t format_version, in
 		BF_TRY(check_identifier(&columns, json_integer_value(json_array_get(identifier, i)), err));
 	*highest_id = columns.n > 0 ? columns.all[columns.n - 1].field->id : 0;
 	return BF_OK;
+}
+
+/* A table's first commit of logical files gives main an empty snapshot, which has no marker. */
+static bool
+is_ours(const BfIceSnapshot *s)
+{
+	return bf_ice_summary(s, BF_ICE_WRITER) != NULL ||
+		   (s->parent_id == -1 && bf_same_text(bf_ice_summary(s, "total-data-files"), "0"));
+}
+
+bool
+bf_ice_only_ours_since(const BfIceMetadata *m, int64_t snapshot_id)
+{
+	int64_t id = m->snapshots.current_id;
+
+	for (int32_t steps = 0; id != snapshot_id && steps < m->snapshots.n; steps++)
+	{
+		const BfIceSnapshot *s = bf_ice_snapshot(m, id);
+
+		if (s == NULL || !is_ours(s))
+			return false;
+		id = bf_ice_gap(s).ancestor_id;
+	}
+	return id == snapshot_id;
 }
 
 BfIceSince

@@ -6,6 +6,7 @@
 #include "access/xact.h"
 #include "miscadmin.h"
 
+#include "iceberg/serve/validate.h"
 #include "pg/catalog/rows/release.h"
 
 /* Clients end without notice, so each load also removes some rows that are a day old. */
@@ -13,11 +14,16 @@ static const char record_sql[] =
 	"WITH old AS (DELETE FROM bifang.engine_load WHERE ctid = ANY (ARRAY(SELECT ctid FROM "
 	"bifang.engine_load WHERE loaded_at < now() - interval '1 day' AND client <> $1 ORDER BY "
 	"loaded_at LIMIT 10 FOR UPDATE SKIP LOCKED))) "
-	"INSERT INTO bifang.engine_load VALUES ($1, $2::bigint, $3, now()) ON CONFLICT (client, "
-	"table_id) DO UPDATE SET metadata_location = $3, loaded_at = now()";
+	"INSERT INTO bifang.engine_load VALUES ($1, $2::bigint, $3, now(), 0) ON CONFLICT (client, "
+	"table_id) DO UPDATE SET metadata_location = $3, loaded_at = now(), refreshes = 0";
 
-static const char take_sql[] = "DELETE FROM bifang.engine_load WHERE client = $1 AND table_id = "
-							   "$2::bigint RETURNING metadata_location";
+/* A transaction of Java refreshes the table when it begins and when it commits. */
+static const char refresh_sql[] =
+	"UPDATE bifang.engine_load SET refreshes = refreshes + 1 WHERE client = $1 AND table_id = "
+	"$2::bigint AND refreshes < 2 RETURNING metadata_location";
+
+static const char forget_sql[] =
+	"DELETE FROM bifang.engine_load WHERE client = $1 AND table_id = $2::bigint";
 
 bool
 bifang_rest_is_of_statement(const BifangRest *r)
@@ -42,25 +48,29 @@ is_refresh(const BifangRest *r)
 	return json_object_get(r->parameters, "snapshots") == NULL;
 }
 
-/* Removes the record of the client's load, and returns its metadata file, or NULL. */
-static const char *
-take_load(const char *client, int64 table_id)
+/* Returns the table as the client has loaded it, or NULL if a commit could not be rebased on that.
+ */
+static const BfIceTable *
+read_loaded(BifangRest *r, const BfIceTable *now, const char *path)
 {
-	const BifangSpiRows rows =
-		bifang_rest_sql(take_sql, client, psprintf(INT64_FORMAT, table_id), NULL);
+	BfIceTable *loaded;
+	BfError err = {0};
+	const BfStatus status = bf_ice_load_mapped(r->arena, bf_ice_file(now, path, 0), NULL,
+											   now->metadata, NULL, &loaded, &err);
 
-	return rows.n > 0 ? bifang_spi_text(&rows, 0, 1) : NULL;
+	if (status == BF_ERR_NOTFOUND)
+		return NULL;
+	BIFANG_CHECK(status, &err);
+	return bf_ice_only_ours_since(now->metadata, loaded->metadata->snapshots.current_id) ? loaded
+																						 : NULL;
 }
 
 bool
 bifang_rest_repeat_load(BifangRest *r, BifangName name)
 {
 	const char *client = client_of(r);
-	const char *path;
 	BifangRestTable *t;
-	BfIceTable *loaded;
-	BfError err = {0};
-	BfStatus status;
+	BifangSpiRows rows;
 
 	if (client == NULL)
 		return false;
@@ -69,16 +79,16 @@ bifang_rest_repeat_load(BifangRest *r, BifangName name)
 	if (!is_refresh(r))
 		return false;
 	t = bifang_rest_open(r, name);
-	path = take_load(client, t->table.row.id);
-	if (path == NULL)
+	rows = bifang_rest_sql(refresh_sql, client, psprintf(INT64_FORMAT, t->table.row.id), NULL);
+	if (rows.n == 0)
 		return false;
-	status = bf_ice_load_mapped(r->arena, bf_ice_file(t->table.ice, path, 0), NULL,
-								t->table.ice->metadata, NULL, &loaded, &err);
-	if (status == BF_ERR_NOTFOUND)
+	t->table.row.metadata_location = bifang_spi_text(&rows, 0, 1);
+	t->table.ice = read_loaded(r, t->table.ice, t->table.row.metadata_location);
+	if (t->table.ice == NULL)
+	{
+		bifang_rest_forget_load(r, t->table.row.id);
 		return false;
-	BIFANG_CHECK(status, &err);
-	t->table.ice = loaded;
-	t->table.row.metadata_location = path;
+	}
 	bifang_rest_put_table(r, t);
 	return true;
 }
@@ -99,5 +109,5 @@ bifang_rest_forget_load(const BifangRest *r, int64 table_id)
 	const char *client = client_of(r);
 
 	if (client != NULL)
-		(void) take_load(client, table_id);
+		(void) bifang_rest_sql(forget_sql, client, psprintf(INT64_FORMAT, table_id), NULL);
 }

@@ -3,8 +3,8 @@
  *
  * Iceberg for Java refreshes a table just before it commits, and refuses an UPDATE or MERGE if any
  * delete file has been added since the load, whichever rows that file deletes. Beside steady
- * updates the commit would never reach us. So under the URL /statements, a client's first refresh
- * of a table repeats that client's latest load, and the commit is rebased here, row by row
+ * updates the commit would never reach us. So under the URL /statements, a client's first two
+ * refreshes of a table repeat that client's latest load, and the commit is rebased here, row by row
  * (rebase.h). Each later refresh is fresh, so retries and streams go on as usual.
  *
  * A client is known by its token. A load has the parameter "snapshots", which a refresh lacks. The
@@ -18,7 +18,7 @@
 
 /* Returns true if the request came through /statements. */
 extern bool bifang_rest_is_of_statement(const BifangRest *r);
-/* Call it before a load opens the table. Returns true if it has answered a first refresh. */
+/* Call it before a load opens the table. Returns true if it has answered a refresh. */
 extern bool bifang_rest_repeat_load(BifangRest *r, BifangName name);
 /* Records the state with which a load is answered. */
 extern void bifang_rest_record_load(const BifangRest *r, const BifangRestTable *t);
