@@ -1702,6 +1702,39 @@ COMMENT ON EVENT TRIGGER bifang_on_drop_extension IS
 	'says what stays of lake tables, and prepares it for coming back';
 ALTER EVENT TRIGGER bifang_on_drop_extension ENABLE ALWAYS;
 
+-- Tables of engines -------------------------------------------------------------------------------
+
+CREATE TABLE bifang.former_name (
+	catalog_name text NOT NULL,
+	namespace text NOT NULL,
+	table_name text NOT NULL,
+	table_id bigint NOT NULL,
+	role oid NOT NULL,
+	foreign_table oid NOT NULL,
+	sql_schema text NOT NULL,
+	sql_name text NOT NULL,
+	next_namespace text NOT NULL,
+	next_name text NOT NULL,
+	fields text NOT NULL,
+	dependents oid[],
+	grants text,
+	PRIMARY KEY (catalog_name, namespace, table_name, foreign_table)
+) USING heap;
+COMMENT ON TABLE bifang.former_name IS 'The foreign tables of lake tables that an engine has renamed or dropped, until another lake table takes the name.';
+REVOKE ALL ON bifang.former_name FROM PUBLIC;
+
+CREATE FUNCTION bifang.on_declaration() RETURNS event_trigger
+	LANGUAGE C AS 'MODULE_PATHNAME', 'bifang_on_declaration';
+COMMENT ON FUNCTION bifang.on_declaration() IS 'Lets a statement declare a schema or a foreign table that the REST catalog has created.';
+CREATE EVENT TRIGGER bifang_on_declaration_start ON ddl_command_start WHEN TAG IN ('CREATE SCHEMA', 'CREATE FOREIGN TABLE', 'IMPORT FOREIGN SCHEMA')
+	EXECUTE FUNCTION bifang.on_declaration();
+COMMENT ON EVENT TRIGGER bifang_on_declaration_start IS 'Hands an automatic schema or table over to the statement.';
+ALTER EVENT TRIGGER bifang_on_declaration_start ENABLE ALWAYS;
+CREATE EVENT TRIGGER "~bifang_on_declaration_end" ON ddl_command_end WHEN TAG IN ('CREATE FOREIGN TABLE', 'IMPORT FOREIGN SCHEMA')
+	EXECUTE FUNCTION bifang.on_declaration();
+COMMENT ON EVENT TRIGGER "~bifang_on_declaration_end" IS 'Gives a new foreign table the privileges of the automatic table that it replaces.';
+ALTER EVENT TRIGGER "~bifang_on_declaration_end" ENABLE ALWAYS;
+
 -- Ordinary SQL ------------------------------------------------------------------------------------
 
 CREATE FUNCTION bifang.access_method(internal) RETURNS table_am_handler

@@ -53,7 +53,8 @@ typedef struct Altered
 static struct
 {
 	bool watching;
-	List *altered; /* Altered * */
+	bool is_drop_table; /* the command is DROP TABLE */
+	List *altered;		/* Altered * */
 	MemoryContextCallback at_end;
 } transaction;
 
@@ -101,7 +102,7 @@ bifang_ddl_follow_object(ObjectAccessType access, Oid class, Oid object, int col
 			 bifang_table_is_ours(object))
 	{
 		bifang_name_outlive(object);
-		bifang_follow_drop(object);
+		bifang_follow_drop(object, transaction.is_drop_table);
 		(void) bifang_restoring_end(object);
 		bifang_engine_changes_forget(object);
 	}
@@ -125,6 +126,8 @@ begin_command(Node *command)
 		MemoryContextRegisterResetCallback(TopTransactionContext, &transaction.at_end);
 	}
 	transaction.watching = !bifang_drops_extension(command);
+	transaction.is_drop_table =
+		IsA(command, DropStmt) && ((const DropStmt *) command)->removeType == OBJECT_TABLE;
 	bifang_foreach (AlterTableCmd, cmd, IsA(command, AlterTableStmt) ? alter->cmds : NIL)
 		if (cmd->subtype == AT_GenericOptions &&
 			bifang_table_is_ours(RangeVarGetRelid(alter->relation, NoLock, true)))

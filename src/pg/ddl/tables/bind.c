@@ -465,6 +465,25 @@ bifang_bind_by_names(Oid relid, const BifangLakeTable *row)
 }
 
 void
+bifang_bind_by_names_that_exist(Oid relid, const BfSchema *schema)
+{
+	Relation rel = relation_open(relid, NoLock);
+	TupleDesc desc = CreateTupleDescCopy(RelationGetDescr(rel));
+
+	relation_close(rel, NoLock);
+	change_field_ids(relid, NULL, NULL);
+	for (int i = 0; i < desc->natts; i++)
+	{
+		const int32 f = bifang_column_field(schema, TupleDescAttr(desc, i));
+
+		if (f >= 0)
+			bifang_add_column_option(relid, (AttrNumber) (i + 1), "field_id",
+									 psprintf("%d", schema->fields[f].id));
+	}
+	CommandCounterIncrement();
+}
+
+void
 bifang_bind_to_new_table(Oid relid)
 {
 	BifangOptions o;

@@ -28,6 +28,7 @@
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/last_file.h"
 #include "pg/catalog/tables/walls.h"
+#include "pg/ddl/tables/automatic.h"
 #include "pg/ddl/tables/create.h"
 #include "pg/ddl/tables/lifecycle.h"
 #include "pg/ddl/tables/managed.h"
@@ -240,6 +241,7 @@ bifang_drop_table(PG_FUNCTION_ARGS)
 {
 	BifangOptions o;
 	BifangLakeTable row;
+	Oid managed;
 	Drop d;
 
 	bifang_name_arguments("bifang.drop_table()", fcinfo, &o);
@@ -247,6 +249,9 @@ bifang_drop_table(PG_FUNCTION_ARGS)
 	/* A missing table is reported when it is locked. */
 	if (!bifang_lookup_or_attach(&o, &row) && replace_waiting_drop(&o, PG_GETARG_BOOL(3)))
 		PG_RETURN_VOID();
+	managed = bifang_managing_table(&row);
+	if (bifang_automatic_is_unused(managed))
+		bifang_automatic_discard(managed);
 	bifang_table_lock(&o, BIFANG_TABLE_DROP, &row);
 	/* Who was let use the tables may not take them from their owner. */
 	bifang_check_server_owner(bifang_catalog_named(&o, row.catalog).owner);
@@ -321,7 +326,7 @@ tell_kept(Oid relid, const BifangLakeTable *row)
 }
 
 void
-bifang_follow_drop(Oid relid)
+bifang_follow_drop(Oid relid, bool by_drop_table)
 {
 	BifangLakeTable row;
 	BifangOptions o;
@@ -330,7 +335,8 @@ bifang_follow_drop(Oid relid)
 	if (!bifang_find_bound(relid, &o, &row))
 		return;
 	is_restored = bifang_restored_table_note(&row, bifang_owns_lake_table(relid));
-	if (!is_restored && bifang_owns_lake_table(relid))
+	if (!is_restored && bifang_owns_lake_table(relid) &&
+		(by_drop_table || !bifang_is_automatic(relid)))
 		bifang_drop_managed(&o);
 	else if (is_restored || bifang_table_is_managed(&o))
 		tell_kept(relid, &row);

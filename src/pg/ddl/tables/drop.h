@@ -15,11 +15,9 @@ extern void bifang_remove_from_catalog(const BifangLakeTable *row);
 extern void bifang_forget_table(int64 table_id);
 /*
  * Drops the lake table of a managed foreign table; the lake table stays, with a NOTICE, for any
- * other writable table and during a restore. Call it just before a foreign table of this wrapper is
- * dropped.
+ * other writable table and during a restore. That of an automatic table goes only `by_drop_table`.
+ * Call it just before a foreign table of this wrapper is dropped.
  */
-extern void bifang_follow_drop(Oid relid);
-/* Drops a managed table's lake table as DROP FOREIGN TABLE does: its files are purged later. */
-extern void bifang_drop_managed(const BifangOptions *o);
+extern void bifang_follow_drop(Oid relid, bool by_drop_table);
 
 #endif

@@ -38,6 +38,12 @@ extern void bifang_rename_lake_table(const BifangOptions *o, BifangLakeTable *ro
  */
 extern void bifang_drop_engine_table(const BifangOptions *o, BifangLakeTable *row, bool purge);
 
+/* Drops a managed table's lake table as DROP TABLE does: its files are purged later. */
+extern void bifang_drop_managed(const BifangOptions *o);
+
+/* Gives a foreign table's columns the field ids that their names have in the schema, or none. */
+extern void bifang_bind_by_names_that_exist(Oid relid, const BfSchema *schema);
+
 /* True if the foreign table has the option "managed", and so owns its lake table. */
 extern bool bifang_owns_lake_table(Oid relid);
 

@@ -154,6 +154,19 @@ bifang_primary_key_bind(const BifangOptions *o, const BifangLakeTable *row)
 }
 
 void
+bifang_primary_key_enforce(Oid relid, const BifangTable *t, const char *columns)
+{
+	BifangKey key = {.is = fields_named(t->ice->schema, columns)};
+
+	(void) check_columns(relid, t->ice->schema, &key.is, false);
+	if (!bifang_key_resolve(&key, t->ice->schema))
+		bifang_key_refuse_lost(t->row.ns, t->row.name);
+	(void) bifang_lock_table(t->row.id, BIFANG_TABLE_DROP);
+	bifang_key_declare(t->row.id, &key.is);
+	bifang_set_table_option(relid, "primary_key", columns);
+}
+
+void
 bifang_primary_key_renew_option(Oid relid)
 {
 	BifangTable t;

@@ -14,6 +14,7 @@
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 
+#include "pg/ddl/tables/automatic.h"
 #include "pg/ddl/tables/create.h"
 #include "pg/ddl/tables/drop.h"
 #include "pg/ddl/tables/lifecycle.h"
@@ -23,6 +24,7 @@
 #include "pg/ddl/options/table_options.h"
 #include "pg/maintain/gc/gc.h"
 #include "pg/outside/attach.h"
+#include "pg/server/attempt.h"
 #include "pg/server/lists.h"
 #include "pg/table/write/modify.h"
 
@@ -56,6 +58,25 @@ bifang_rename_lake_table(const BifangOptions *o, BifangLakeTable *row, BifangNam
 	bifang_update_marked_name(row, t.ice);
 }
 
+static void
+rename_automatic(void *arg)
+{
+	const BifangLakeTable *row = arg;
+
+	bifang_rename_relation(bifang_managing_table(row), (BifangName){row->ns, row->name});
+}
+
+/* An automatic table under the old name would show other rows than engines find by that name. */
+static void
+follow_with_automatic(BifangLakeTable *row)
+{
+	const Oid relid = bifang_managing_table(row);
+
+	if (bifang_is_automatic(relid) && bifang_attempt(rename_automatic, row) != NULL &&
+		bifang_automatic_is_unused(relid))
+		bifang_automatic_discard(relid);
+}
+
 Datum
 bifang_rename_table(PG_FUNCTION_ARGS)
 {
@@ -74,6 +95,7 @@ bifang_rename_table(PG_FUNCTION_ARGS)
 		bifang_refuse_existing(&to, &row);
 	(void) bifang_lookup_or_attach(&o, &row); /* a missing table is reported when it is locked */
 	bifang_rename_lake_table(&o, &row, (BifangName){to.ns, to.table});
+	follow_with_automatic(&row);
 	PG_RETURN_VOID();
 }
 

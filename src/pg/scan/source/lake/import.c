@@ -10,6 +10,7 @@
 #include "miscadmin.h"
 #include "utils/snapmgr.h"
 
+#include "pg/catalog/dropped.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/scan/source/location.h"
 #include "pg/server/attempt.h"
@@ -227,6 +228,9 @@ import_catalog(LakeImport *l)
 	}
 	if (!im->options.own_dirs) /* the embedded warehouse has nothing that the catalog has not */
 		return;
+	bifang_foreach (const BifangDropped, dropped, bifang_dropped_tables())
+		l->directories =
+			lappend(l->directories, bifang_table_directory(dropped->table.metadata_location));
 	bifang_foreach (const char, name, bifang_names_in(listing, dir))
 	{
 		const char *path = psprintf("%s/%s", dir, name);

@@ -1,0 +1,49 @@
+/*
+ * pg/ddl/tables/automatic.h: the foreign tables that the REST catalog creates for engines.
+ *
+ * An automatic table is a managed table with the option "automatic". A script that declares the
+ * foreign tables of an engine's lake tables itself does not expect it, so it differs in two ways:
+ *
+ *   - IMPORT FOREIGN SCHEMA and CREATE FOREIGN TABLE replace it (takeover.c).
+ *   - Only DROP TABLE drops its lake table. DROP FOREIGN TABLE and cascades keep the rows.
+ */
+#ifndef BIFANG_PG_DDL_TABLES_AUTOMATIC_H
+#define BIFANG_PG_DDL_TABLES_AUTOMATIC_H
+
+#include "postgres.h"
+
+#include "pg/catalog/tables/aliases.h"
+
+/* A hidden property of a namespace. Its value is the OID of the schema that was created for it. */
+#define BIFANG_AUTOMATIC_SCHEMA "bifang.automatic-schema"
+
+extern bool bifang_is_automatic(Oid relid);
+/* Returns the relation of exactly this name, or InvalidOid. */
+extern Oid bifang_relation_named(BifangName name);
+/* Returns the foreign table that owns the lake table, or InvalidOid. */
+extern Oid bifang_managing_table(const BifangLakeTable *row);
+/* Turns a managed table into a mere name for its lake table. */
+extern void bifang_stop_managing(Oid relid);
+
+/*
+ * Returns the OIDs of the views, functions and parent tables that use the table, as the text of an
+ * array. Returns NULL if there are none.
+ */
+extern const char *bifang_dependents_of(Oid relid);
+/*
+ * Locks an automatic table, and returns true if nothing depends on it and nobody has given it a
+ * trigger, a constraint, an option or column privileges. Returns false for any other relation.
+ */
+extern bool bifang_automatic_is_unused(Oid relid);
+/* Drops such a foreign table, and keeps its lake table. It checks no privilege. */
+extern void bifang_automatic_discard(Oid relid);
+
+/* Returns the privileges on a table's rows, including the owner's, as a text that can be stored. */
+extern const char *bifang_grants_of(Oid relid);
+/* Grants these privileges on another table, if the current user owns it. */
+extern void bifang_grants_give(Oid relid, const char *grants);
+
+/* Renames a foreign table by ALTER TABLE, as the current user. Its lake table keeps its name. */
+extern void bifang_rename_relation(Oid relid, BifangName to);
+
+#endif

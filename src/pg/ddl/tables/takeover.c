@@ -1,0 +1,255 @@
+/*
+ * pg/ddl/tables/takeover.c: statements that declare a schema or a foreign table which the REST
+ * catalog has created already (automatic.h).
+ *
+ * Such a statement succeeds, and its role owns the object, as if the catalog had not created it:
+ *
+ *   CREATE SCHEMA           takes the schema over. The engine's role keeps USAGE and CREATE.
+ *   CREATE FOREIGN TABLE    replaces an unused automatic table, and keeps the privileges on it.
+ *   IMPORT FOREIGN SCHEMA   does the same, and skips an automatic table that is in use. A superuser
+ *                           needs no ownership, so the engine keeps it and can alter the columns.
+ *
+ * The role needs USAGE on the server, which opens all lake tables to it anyway. The work is done at
+ * the statement's start. PostgreSQL then checks the statement's own privileges, and its error
+ * undoes that work.
+ */
+#include "postgres.h"
+
+#include "access/xact.h"
+#include "catalog/namespace.h"
+#include "catalog/pg_namespace.h"
+#include "commands/event_trigger.h"
+#include "commands/schemacmds.h"
+#include "commands/tablecmds.h"
+#include "foreign/fdwapi.h"
+#include "foreign/foreign.h"
+#include "miscadmin.h"
+#include "nodes/makefuncs.h"
+#include "utils/acl.h"
+#include "utils/builtins.h"
+#include "utils/lsyscache.h"
+#include "utils/memutils.h"
+#include "utils/syscache.h"
+
+#include "pg/catalog/rows/rows.h"
+#include "pg/catalog/tables/walls.h"
+#include "pg/ddl/options/alter.h"
+#include "pg/ddl/options/table_options.h"
+#include "pg/ddl/tables/automatic.h"
+#include "pg/ddl/tables/names.h"
+#include "pg/server/host.h"
+#include "pg/server/lists.h"
+#include "pg/server/roles.h"
+#include "pg/server/spi.h"
+#include "pg/server/version.h"
+
+PG_FUNCTION_INFO_V1(bifang_on_declaration);
+
+/* Foreign tables ------------------------------------------------------------------------------- */
+
+/* An automatic table that a running statement has dropped, and is about to declare again. */
+typedef struct Replaced
+{
+	Oid relid;
+	BifangName name;
+	const char *grants;
+	Oid owner;
+} Replaced;
+
+static List *replaced; /* Replaced *, in the transaction's memory */
+
+static void
+forget_replaced(void *arg)
+{
+	replaced = NIL;
+}
+
+/* Returns false if the table is in use, and stays. */
+static bool
+replace_table(Oid relid)
+{
+	const char *grants;
+	MemoryContext old;
+
+	if (!bifang_automatic_is_unused(relid))
+		return false;
+	grants = bifang_grants_of(relid);
+	old = MemoryContextSwitchTo(TopTransactionContext);
+	MemoryContextRegisterResetCallback(TopTransactionContext,
+									   BIFANG_NEW(MemoryContextCallback, forget_replaced));
+	replaced = lappend(replaced, BIFANG_NEW(Replaced, relid, bifang_name_of_relation(relid),
+											pstrdup(grants), bifang_relation_owner(relid)));
+	MemoryContextSwitchTo(old);
+	bifang_automatic_discard(relid);
+	return true;
+}
+
+/* A table that a failed statement has noted is there again, with its old OID. */
+static void
+pass_on_rights(bool keeps_owner)
+{
+	const List *all = replaced;
+
+	replaced = NIL;
+	bifang_foreach (const Replaced, table, all)
+	{
+		const Oid relid = bifang_relation_named(table->name);
+
+		if (!OidIsValid(relid) || relid == table->relid)
+			continue;
+		bifang_grants_give(relid, table->grants);
+		if (keeps_owner)
+			ATExecChangeOwner(relid, table->owner, false, AccessExclusiveLock);
+	}
+}
+
+/* Is the relation the automatic table of this lake table, on a server that the role may use? */
+static bool
+stands_for(Oid relid, Oid serverid, BifangName lake)
+{
+	BifangLakeTable row;
+	BifangOptions o;
+
+	return bifang_is_automatic(relid) && GetForeignTable(relid)->serverid == serverid &&
+		   bifang_may_use_server(serverid, GetUserId()) && bifang_find_bound(relid, &o, &row) &&
+		   bifang_name_equal(lake, (BifangName){row.ns, row.name});
+}
+
+static void
+begin_create_table(const CreateForeignTableStmt *create)
+{
+	const RangeVar *name = create->base.relation;
+	const Oid schema = RangeVarGetCreationNamespace(name);
+	const Oid relid = get_relname_relid(name->relname, schema);
+	const Oid serverid = get_foreign_server_oid(create->servername, true);
+	BifangOptions o = {.ns = get_namespace_name(schema), .table = name->relname};
+
+	if (!bifang_is_automatic(relid) || GetForeignTable(relid)->serverid != serverid)
+		return;
+	bifang_option_take(create->options, BF_ON_TABLE, &o);
+	if (!o.managed && o.location == NULL &&
+		stands_for(relid, serverid, (BifangName){o.ns, o.table}))
+		(void) replace_table(relid);
+}
+
+/* The statement outlives the memory of an event trigger. */
+static void
+skip_in_import(ImportForeignSchemaStmt *import, const char *name)
+{
+	MemoryContext old = MemoryContextSwitchTo(GetMemoryChunkContext(import));
+	List *tables = NIL;
+
+	bifang_foreach (RangeVar, table, import->table_list)
+		if (strcmp(table->relname, name) != 0)
+			tables = lappend(tables, table);
+	if (import->list_type != FDW_IMPORT_SCHEMA_LIMIT_TO)
+	{
+		import->list_type = FDW_IMPORT_SCHEMA_EXCEPT;
+		tables = lappend(tables, makeRangeVar(NULL, pstrdup(name), -1));
+	}
+	import->table_list = tables;
+	MemoryContextSwitchTo(old);
+	ereport(NOTICE, (errmsg("foreign table \"%s\" already exists, skipping", name)));
+}
+
+static void
+begin_import(ImportForeignSchemaStmt *import)
+{
+	const Oid serverid = get_foreign_server_oid(import->server_name, true);
+	Oid schema;
+
+	if (!list_member_oid(bifang_servers(), serverid) ||
+		!bifang_may_use_server(serverid, GetUserId()) ||
+		bifang_option_in(import->options, "location") != NULL)
+		return;
+	schema = LookupCreationNamespace(import->local_schema);
+	bifang_foreach_oid (relid, bifang_foreign_tables(serverid))
+	{
+		const char *name = get_rel_name(relid);
+
+		if (name != NULL && get_rel_namespace(relid) == schema &&
+			IsImportableForeignTable(name, import) &&
+			stands_for(relid, serverid, (BifangName){import->remote_schema, name}) &&
+			!replace_table(relid))
+			skip_in_import(import, name);
+	}
+}
+
+/* Schemas -------------------------------------------------------------------------------------- */
+
+#define OF_SCHEMA                                                                           \
+	" FROM bifang.iceberg_namespace_properties WHERE property_value = $1 AND property_key " \
+	"= '" BIFANG_AUTOMATIC_SCHEMA "'"
+
+/*
+ * The catalog that has created the schema with the OID $1, unless the schema has other objects than
+ * automatic tables. A new owner could drop those.
+ */
+static const char automatic_schema_sql[] =
+	"SELECT catalog_name" OF_SCHEMA " AND NOT EXISTS (SELECT FROM pg_depend WHERE refclassid = "
+	"'pg_namespace'::regclass AND refobjid = $1::oid AND deptype = 'n' AND (classid, objid) NOT IN "
+	"(SELECT 'pg_class'::regclass, ftrelid FROM pg_foreign_table "
+	"WHERE 'automatic=true' = ANY (ftoptions)))";
+
+static const char unmark_schema_sql[] = "DELETE" OF_SCHEMA;
+
+/* Gives an automatic schema to `owner`. Returns false for any other schema. */
+static bool
+take_schema(Oid schema, Oid owner)
+{
+	const Oid user = GetUserId();
+	const char *oid = psprintf("%u", schema);
+	const BifangIdentitySwitch caller = bifang_become_owner(bifang_rows_relid("iceberg_tables"));
+	const BifangSpiRows found = bifang_spi_internal(automatic_schema_sql, 1, &oid);
+	const Oid serverid =
+		found.n > 0 ? bifang_catalog_server(bifang_spi_text(&found, 0, 1)) : InvalidOid;
+	const bool takes = OidIsValid(serverid) && bifang_may_use_server(serverid, user);
+
+	if (takes)
+	{
+		(void) bifang_spi_internal(unmark_schema_sql, 1, &oid);
+		AlterSchemaOwner_oid(schema, owner);
+		CommandCounterIncrement();
+	}
+	bifang_become_again(caller);
+	return takes;
+}
+
+/* PostgreSQL skips the elements of a schema that exists, so a statement with elements fails. */
+static void
+begin_create_schema(CreateSchemaStmt *create)
+{
+	const Oid schema =
+		create->schemaname != NULL ? get_namespace_oid(create->schemaname, true) : InvalidOid;
+	Oid engine, owner;
+
+	if (!OidIsValid(schema) || create->schemaElts != NIL)
+		return;
+	engine = GetSysCacheOid1(NAMESPACEOID, Anum_pg_namespace_nspowner, ObjectIdGetDatum(schema));
+	owner = create->authrole != NULL ? get_rolespec_oid(create->authrole, false) : GetUserId();
+	if (!has_privs_of_role(GetUserId(), owner) || !take_schema(schema, owner))
+		return;
+	create->if_not_exists = true;
+	(void) bifang_spi(psprintf("GRANT USAGE, CREATE ON SCHEMA %s TO %s",
+							   quote_identifier(create->schemaname),
+							   quote_identifier(GetUserNameFromId(engine, false))));
+}
+
+Datum
+bifang_on_declaration(PG_FUNCTION_ARGS)
+{
+	const EventTriggerData *trigger = (const EventTriggerData *) fcinfo->context;
+
+	bifang_check_event(fcinfo, "bifang.on_declaration()");
+	if (IsBinaryUpgrade)
+		PG_RETURN_NULL();
+	if (strcmp(trigger->event, "ddl_command_end") == 0)
+		pass_on_rights(IsA(trigger->parsetree, ImportForeignSchemaStmt) && superuser());
+	else if (IsA(trigger->parsetree, CreateSchemaStmt))
+		begin_create_schema((CreateSchemaStmt *) trigger->parsetree);
+	else if (IsA(trigger->parsetree, ImportForeignSchemaStmt))
+		begin_import((ImportForeignSchemaStmt *) trigger->parsetree);
+	else if (IsA(trigger->parsetree, CreateForeignTableStmt))
+		begin_create_table((const CreateForeignTableStmt *) trigger->parsetree);
+	PG_RETURN_NULL();
+}
