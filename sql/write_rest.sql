@@ -60,8 +60,10 @@ SELECT ask('loadTable', at('rc:' || repeat('x', 256)));
 -- Namespaces have levels, properties and pages.
 SELECT ask('createNamespace', NULL, '{"namespace": ["a", "b''; --"], "properties": {"owner": "x", "k": "v"}}');
 SELECT ask('createNamespace', NULL, jsonb_build_object('namespace', ARRAY[n])) FROM unnest('{a,a_,b,c}'::text[]) n;
-SELECT answer('listNamespaces'), answer('listNamespaces', '{"parent": ["a"]}'), ask('listNamespaces', '{"parent": ["z"]}');
-SELECT answer('listNamespaces', '{"pageToken": "", "pageSize": 3}'), answer('listNamespaces', '{"pageToken": "62", "pageSize": 3}');
+SET ROLE regress_rc_engine;
+SELECT answer('listNamespaces') @> '{"namespaces": [["a"], ["c"], ["public"], ["rc"]]}', answer('listNamespaces', '{"parent": ["a"]}'), ask('listNamespaces', '{"parent": ["z"]}');
+SELECT answer('listNamespaces', '{"pageToken": "", "pageSize": 3}'), answer('listNamespaces', '{"pageToken": "62", "pageSize": 1000}') @> '{"namespaces": [["c"]], "next-page-token": null}';
+RESET ROLE;
 SELECT ask('listNamespaces', '{"pageToken": "?"}'), ask('createNamespace', NULL, '{"namespace": ["a", ""]}');
 SELECT answer('updateProperties', at('a/b''; --'), '{"removals": ["k", "none"], "updates": {"owner": "y"}}');
 SELECT ask('updateProperties', at('a/b''; --'), '{"removals": ["owner", "k"], "updates": {"k": "w"}}');

@@ -6,6 +6,7 @@
 #include "miscadmin.h"
 
 #include "iceberg/serve/pages.h"
+#include "pg/rest/sql_objects.h"
 #include "pg/rest/views.h"
 #include "pg/server/lists.h"
 #include "pg/server/storage/listing.h"
@@ -50,6 +51,23 @@ static const char namespaces_sql[] =
 						   "bifang.iceberg_namespace_properties WHERE catalog_name = $1 "
 						   "AND " WITHIN("namespace");
 
+/* The schemas that the role may use: all if $1 is '', or else the one of that name. */
+static const char schemas_sql[] =
+	"SELECT nspname FROM pg_namespace WHERE $1 IN ('', nspname::text) AND "
+	"has_schema_privilege(oid, 'USAGE, CREATE')";
+
+static List *
+visible_schemas(const char *ns)
+{
+	const BifangSpiRows rows = bifang_spi_internal(schemas_sql, 1, &ns);
+	List *names = NIL;
+
+	for (uint64 i = 0; i < rows.n; i++)
+		if (OidIsValid(bifang_rest_schema_of(bifang_spi_text(&rows, i, 1))))
+			names = lappend(names, bifang_spi_text(&rows, i, 1));
+	return names;
+}
+
 /* The names of the visible namespaces from `ns` downward, with repetitions. A namespace that exists
  * only as the parent of another is not among them. */
 static List *
@@ -67,7 +85,7 @@ visible_namespaces(const BifangRest *r, const char *ns)
 	rows = bifang_rest_sql(namespaces_sql, r->catalog.name, ns != NULL ? ns : "", NULL);
 	for (uint64 i = 0; i < rows.n; i++)
 		names = lappend(names, bifang_spi_text(&rows, i, 1));
-	return names;
+	return list_concat(names, visible_schemas(ns != NULL ? ns : ""));
 }
 
 bool

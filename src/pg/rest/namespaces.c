@@ -2,6 +2,7 @@
  * pg/rest/namespaces.c: namespaces and their properties, as rows of
  * bifang.iceberg_namespace_properties.
  *
+ * A schema is a namespace too, also without such rows.
  * As in Iceberg's SQL catalog, the property "exists" keeps a namespace that has nothing else.
  */
 #include "pg/rest/internal.h"
@@ -10,7 +11,9 @@
 #include "mb/pg_wchar.h"
 #include "utils/json.h"
 
+#include "pg/ddl/tables/automatic.h"
 #include "pg/ddl/tables/lifecycle.h"
+#include "pg/rest/sql_objects.h"
 #include "pg/server/encoding.h"
 #include "pg/server/lists.h"
 
@@ -62,6 +65,8 @@ checked_key(BifangRest *r, const char *utf8)
 						   "The key of a namespace's property must be a string of at most %d "
 						   "characters, and not \"" EXISTS_KEY "\"",
 						   KEY_CHARACTERS_MAX);
+	if (strcmp(key, BIFANG_AUTOMATIC_SCHEMA) == 0)
+		bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST, "Only PostgreSQL may set the property %s", key);
 	return key;
 }
 
@@ -97,10 +102,11 @@ set_properties(BifangRest *r, const char *ns, const char *member)
 
 #define OF_NAMESPACE " WHERE catalog_name = $1 AND namespace = $2"
 
-/* The properties but EXISTS_KEY: key and value. */
+/* The properties that engines see: key and value. */
 static const char properties_sql[] =
 	"SELECT property_key, property_value FROM " PROPERTIES OF_NAMESPACE
-	" AND property_key <> '" EXISTS_KEY "' AND property_value IS NOT NULL ORDER BY 1";
+	" AND property_key NOT IN ('" EXISTS_KEY "', '" BIFANG_AUTOMATIC_SCHEMA
+	"') AND property_value IS NOT NULL ORDER BY 1";
 
 /* Trino creates no table in a namespace that has no location. */
 static void
@@ -128,6 +134,17 @@ put_namespace(BifangRest *r, const char *ns)
 	appendStringInfoString(&r->answer, "}}");
 }
 
+/* Has rows if the namespace is stored. */
+static const char stored_sql[] = "SELECT 1 FROM " PROPERTIES OF_NAMESPACE;
+
+/* Returns false for a namespace that is only a schema. */
+static bool
+is_in_catalog(const BifangRest *r, const char *ns)
+{
+	return bifang_rest_has_members(r, ns) ||
+		   bifang_rest_sql(stored_sql, r->catalog.name, ns, NULL).n > 0;
+}
+
 void
 bifang_rest_create_namespace(BifangRest *r)
 {
@@ -136,8 +153,10 @@ bifang_rest_create_namespace(BifangRest *r)
 	bifang_rest_require_usage(r, "create a namespace");
 	if (strstr(psprintf(".%s.", ns), "..") != NULL)
 		bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST, "A level of a namespace cannot be empty");
-	if (bifang_rest_sees_namespace(r, ns) || !bifang_rest_keep_namespace(r, ns))
+	/* A script may create the schema in SQL, and then the namespace through an engine. */
+	if (is_in_catalog(r, ns) || !bifang_rest_keep_namespace(r, ns))
 		bifang_rest_refuse(r, BF_SERVE_EXISTS, "Namespace already exists: %s", ns);
+	bifang_rest_create_schema(r, ns);
 	(void) set_properties(r, ns, "properties");
 	put_namespace(r, ns);
 }
@@ -167,6 +186,10 @@ bifang_rest_drop_namespace(BifangRest *r)
 	bifang_rest_require_namespace(r, ns);
 	if (bifang_rest_has_members(r, ns))
 		bifang_rest_refuse(r, BF_SERVE_NOT_EMPTY, "Namespace %s is not empty", ns);
+	if (!bifang_rest_drop_schema(r, ns) && !is_in_catalog(r, ns))
+		bifang_rest_refuse(r, BF_SERVE_NOT_EMPTY,
+						   "Namespace %s is a schema that is not empty, or that another role owns",
+						   ns);
 	(void) bifang_rest_sql(drop_namespace_sql, r->catalog.name, ns, NULL);
 }
 

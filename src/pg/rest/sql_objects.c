@@ -1,0 +1,166 @@
+/*
+ * pg/rest/sql_objects.c: see sql_objects.h.
+ */
+#include "pg/rest/sql_objects.h"
+
+#include "catalog/catalog.h"
+#include "catalog/namespace.h"
+#include "foreign/foreign.h"
+#include "miscadmin.h"
+#include "utils/fmgrprotos.h"
+
+#include "pg/catalog/rows/release.h"
+#include "pg/ddl/options/table_options.h"
+#include "pg/ddl/tables/automatic.h"
+#include "pg/ddl/tables/names.h"
+#include "pg/server/attempt.h"
+#include "pg/server/sql.h"
+
+static bool
+is_transient(int sqlstate)
+{
+	const int category = ERRCODE_TO_CATEGORY(sqlstate);
+
+	return sqlstate == ERRCODE_LOCK_NOT_AVAILABLE || sqlstate == ERRCODE_IO_ERROR ||
+		   category == ERRCODE_TRANSACTION_ROLLBACK || category == ERRCODE_CONNECTION_EXCEPTION ||
+		   category == ERRCODE_INSUFFICIENT_RESOURCES;
+}
+
+bool
+bifang_rest_try(BifangRest *r, void (*work)(void *arg), void *arg)
+{
+	ErrorData *error = bifang_attempt(work, arg);
+
+	if (error == NULL)
+		return true;
+	if (is_transient(error->sqlerrcode))
+		ReThrowError(error);
+	/* A refusal has set the answer. */
+	r->status = 0;
+	resetStringInfo(&r->answer);
+	ereport(LOG, (errmsg("a request of the REST catalog skips a step in SQL: %s", error->message),
+				  errhidestmt(true)));
+	return false;
+}
+
+static void
+run_statement(void *sql)
+{
+	(void) bifang_spi(sql);
+}
+
+/* Schemas -------------------------------------------------------------------------------------- */
+
+/* Dots separate the levels of a namespace, and schemas have no levels. */
+static bool
+can_be_schema(const char *ns)
+{
+	return strlen(ns) < NAMEDATALEN && strpbrk(ns, ".\x1f") == NULL && !IsReservedName(ns) &&
+		   strcmp(ns, "information_schema") != 0 && strcmp(ns, "bifang") != 0 &&
+		   bifang_release_is_reached(BIFANG_RELEASE_0_6);
+}
+
+Oid
+bifang_rest_schema_of(const char *ns)
+{
+	return can_be_schema(ns) ? get_namespace_oid(ns, true) : InvalidOid;
+}
+
+bool
+bifang_rest_may_create_in(const char *ns)
+{
+	const Oid schema = bifang_rest_schema_of(ns);
+
+	return OidIsValid(schema) &&
+		   DatumGetBool(DirectFunctionCall2(has_schema_privilege_id, ObjectIdGetDatum(schema),
+											CStringGetTextDatum("CREATE")));
+}
+
+/* Records that the schema with the OID $3 was created for the namespace $2 of the catalog $1. */
+static const char mark_schema_sql[] =
+	"INSERT INTO bifang.iceberg_namespace_properties VALUES ($1, $2, '" BIFANG_AUTOMATIC_SCHEMA
+	"', $3) ON CONFLICT (catalog_name, namespace, property_key) DO UPDATE SET property_value = $3";
+
+void
+bifang_rest_create_schema(BifangRest *r, const char *ns)
+{
+	if (can_be_schema(ns) && !OidIsValid(bifang_rest_schema_of(ns)) &&
+		bifang_rest_try(r, run_statement, psprintf("CREATE SCHEMA %s", quote_identifier(ns))))
+		(void) bifang_rest_sql(mark_schema_sql, r->catalog.name, ns,
+							   psprintf("%u", bifang_rest_schema_of(ns)), NULL);
+}
+
+bool
+bifang_rest_drop_schema(BifangRest *r, const char *ns)
+{
+	return OidIsValid(bifang_rest_schema_of(ns)) &&
+		   bifang_rest_try(r, run_statement, psprintf("DROP SCHEMA %s", quote_identifier(ns)));
+}
+
+/* Tables --------------------------------------------------------------------------------------- */
+
+/* IMPORT knows how to declare the columns, the key and the comments. */
+static void
+import_table(void *arg)
+{
+	const BifangOptions *o = arg;
+	Oid relid;
+
+	(void) bifang_spi(
+		psprintf("IMPORT FOREIGN SCHEMA %1$s LIMIT TO (%2$s) FROM SERVER %3$s INTO %1$s",
+				 quote_identifier(o->ns), quote_identifier(o->table),
+				 quote_identifier(GetForeignServer(o->serverid)->servername)));
+	relid = bifang_relation_named((BifangName){o->ns, o->table});
+	if (!OidIsValid(relid) || bifang_table_option(relid, "table") == NULL)
+		ereport(ERROR,
+				(errcode(ERRCODE_FDW_INVALID_DATA_TYPE),
+				 errmsg("lake table %s.%s cannot be imported", o->ns, o->table),
+				 errhint("Declare a foreign table with the columns that PostgreSQL can read.")));
+	bifang_set_table_option(relid, "managed", "true");
+	bifang_set_table_option(relid, "automatic", "true");
+}
+
+/* In another server's catalog, only that server's owner may have managed tables. */
+Oid
+bifang_rest_create_relation(BifangRest *r, const BifangLakeTable *row)
+{
+	const BifangName name = {row->ns, row->name};
+	BifangOptions o = bifang_rest_options(r, name);
+
+	if (!bifang_rest_may_create_in(name.ns) || strlen(name.name) >= NAMEDATALEN ||
+		(r->catalog.standing == BIFANG_CATALOG_SHARED && !r->owns_catalog) ||
+		OidIsValid(bifang_relation_named(name)) || OidIsValid(bifang_managing_table(row)) ||
+		!bifang_rest_try(r, import_table, &o))
+		return InvalidOid;
+	return bifang_relation_named(name);
+}
+
+typedef struct Renaming
+{
+	Oid relid;
+	BifangName to;
+} Renaming;
+
+static void
+rename_relation(void *arg)
+{
+	const Renaming *renaming = arg;
+
+	bifang_rename_relation(renaming->relid, renaming->to);
+}
+
+bool
+bifang_rest_rename_relation(BifangRest *r, Oid relid, BifangName to)
+{
+	return bifang_relation_named(to) == relid ||
+		   (bifang_rest_may_create_in(to.ns) &&
+			bifang_rest_try(r, rename_relation, &(Renaming){relid, to}));
+}
+
+void
+bifang_rest_drop_relation(BifangRest *r, Oid relid)
+{
+	if (bifang_dependents_of(relid) == NULL)
+		(void) bifang_rest_try(r, run_statement,
+							   psprintf("DROP TABLE %s", bifang_qualified_name(relid)));
+}

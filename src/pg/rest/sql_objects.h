@@ -1,0 +1,37 @@
+/*
+ * pg/rest/sql_objects.h: the SQL statements that requests on namespaces and tables stand for.
+ *
+ * Each statement runs as the caller. If PostgreSQL refuses it, the request still succeeds, and
+ * changes only the Iceberg catalog.
+ */
+#ifndef BIFANG_PG_REST_SQL_OBJECTS_H
+#define BIFANG_PG_REST_SQL_OBJECTS_H
+
+#include "pg/rest/internal.h"
+
+/*
+ * Runs `work` in a subtransaction. Returns false, and logs the reason, if it was refused. An error
+ * that a later try may not meet, such as a lock timeout, is raised.
+ */
+extern bool bifang_rest_try(BifangRest *r, void (*work)(void *arg), void *arg);
+
+/* Returns the schema that is the namespace, or InvalidOid. System schemas are no namespaces. */
+extern Oid bifang_rest_schema_of(const char *ns);
+/* True if the namespace is a schema in which the role may create tables. */
+extern bool bifang_rest_may_create_in(const char *ns);
+/* Creates the namespace's schema, unless it exists. */
+extern void bifang_rest_create_schema(BifangRest *r, const char *ns);
+/* Drops the namespace's schema. Returns false if it stays, or there was none. */
+extern bool bifang_rest_drop_schema(BifangRest *r, const char *ns);
+
+/*
+ * Gives a lake table that no foreign table manages an automatic one (ddl/tables/automatic.h), and
+ * returns it or InvalidOid.
+ */
+extern Oid bifang_rest_create_relation(BifangRest *r, const BifangLakeTable *row);
+/* Renames a foreign table, but not its lake table. Returns true if it has the name afterwards. */
+extern bool bifang_rest_rename_relation(BifangRest *r, Oid relid, BifangName to);
+/* Drops a managed table, unless a view or another object uses it. */
+extern void bifang_rest_drop_relation(BifangRest *r, Oid relid);
+
+#endif
