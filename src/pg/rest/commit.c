@@ -14,6 +14,7 @@
 #include "iceberg/table/table.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/store/access.h"
+#include "pg/ddl/tables/automatic.h"
 #include "pg/rest/rebase.h"
 #include "pg/rest/statements.h"
 #include "pg/server/backup.h"
@@ -53,7 +54,10 @@ create_staged(BifangRest *r, Commit *c)
 static bool
 is_written_here(const BifangRestTable *t, const BfIceMetadata *m)
 {
-	return t->foreign_tables != NIL || bf_ice_property(m, BF_ICE_COVERED_PARQUET) != NULL ||
+	bifang_foreach_oid (relid, t->foreign_tables)
+		if (!bifang_is_automatic(relid))
+			return true;
+	return bf_ice_property(m, BF_ICE_COVERED_PARQUET) != NULL ||
 		   bf_ice_property(m, BF_ICE_COVERED) != NULL || bifang_has_unpublished(&t->table.row);
 }
 

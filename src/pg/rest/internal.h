@@ -76,8 +76,8 @@ extern PGDLLEXPORT void bifang_rest_flush_main(Datum arg);
 /*
  * The tables and namespaces that a role sees. See listing.c.
  *
- * A namespace exists if it has properties or tables, or if a namespace below it exists. A role
- * without USAGE on the server sees only the namespaces of the tables that it sees.
+ * A namespace exists if it is a schema, if it has properties or tables, or if a namespace below it
+ * exists. A role without USAGE on the server sees only the namespaces of the tables that it sees.
  */
 
 /*
@@ -150,12 +150,17 @@ typedef struct BifangRestDirectory
 	bool is_new;
 } BifangRestDirectory;
 
+/*
+ * Returns the location for a new table that asks for `location`. If a dropped table's files wait
+ * there for their removal, the result is a new directory, so that neither table can harm the other.
+ */
+extern const char *bifang_rest_free_location(BifangRest *r, BifangName name, const char *location);
 /* Returns the directory that `location` means. Refuses the request unless the role may put a table
  * there. `table_id` is that table, or 0 for a new one. `uuid` may be NULL. */
 extern BifangRestDirectory
 bifang_rest_check_directory(BifangRest *r, const char *location, int64 table_id, const char *uuid);
 /*
- * Signs a staged table's uuid, as proof that its directory was empty. The engine writes files there
+ * Signs a new table's uuid, as proof that its directory was empty. The engine writes files there
  * before its commit, and nothing is stored until then, so the uuid that it sends back must carry
  * that proof.
  */

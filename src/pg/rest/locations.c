@@ -6,6 +6,7 @@
  */
 #include "pg/rest/internal.h"
 
+#include "access/xact.h"
 #include "miscadmin.h"
 #include "utils/acl.h"
 
@@ -15,6 +16,8 @@
 #include "pg/catalog/dropped.h"
 #include "pg/catalog/identity.h"
 #include "pg/catalog/store/access.h"
+#include "pg/ddl/tables/lifecycle.h"
+#include "pg/maintain/gc/gc.h"
 #include "pg/maintain/gc/places.h"
 #include "pg/server/encoding.h"
 #include "pg/server/files.h"
@@ -74,15 +77,95 @@ bifang_rest_sign_uuid(BfIceMetadata *m, const char *dir)
 		ereport(ERROR, (errcode(ERRCODE_OUT_OF_MEMORY), errmsg("out of memory")));
 }
 
+/* A client that deletes a table's files leaves the empty directories. A link counts as a file. */
+static bool
+has_files(BifangListing *listing, const char *dir)
+{
+	check_stack_depth();
+	bifang_foreach (const char, name, bifang_names_in(listing, dir))
+	{
+		const char *path = psprintf("%s/%s", dir, name);
+
+		if (!bifang_listing_knows_directory(listing, path) ||
+			!bifang_is_reached_directly(dir, path) || has_files(listing, path))
+			return true;
+	}
+	return false;
+}
+
+/* For a commit without a signed uuid, even empty directories may be those of a staged table. */
 static bool
 is_unused(BfStore *store, const char *dir, const char *uuid)
 {
 	BifangMark mark;
 
-	if (uuid != NULL && strcmp(uuid, signed_uuid(uuid, dir)) == 0)
+	if (uuid == NULL)
+		return !has_files(bifang_listing(store), dir);
+	if (strcmp(uuid, signed_uuid(uuid, dir)) == 0)
 		return bifang_mark_read(store, dir, &mark) == BIFANG_MARK_NONE;
 	return bifang_names_in(bifang_listing(store), dir) == NIL;
 }
+
+/* Directories of dropped tables ---------------------------------------------------------------- */
+
+static bool
+is_part_of(const void *arg, const char *path)
+{
+	const Place *p = arg;
+
+	return strcmp(bf_ice_serve_canonical(p->request->arena, bifang_parent_of(path)), p->dir) == 0;
+}
+
+/* Returns the catalog's dropped tables (BifangDropped *) whose directory this is. */
+static List *
+dropped_at(const Place *p)
+{
+	List *found = NIL;
+
+	bifang_foreach (BifangDropped, dropped, bifang_dropped_tables())
+		if (strcmp(dropped->table.catalog, p->request->catalog.name) == 0 &&
+			is_part_of(p, bifang_parent_of(dropped->table.metadata_location)))
+			found = lappend(found, dropped);
+	return found;
+}
+
+/* Afterwards, neither bifang.undrop_table() nor garbage removal touches the directory. */
+static void
+forget_dropped(const Place *p)
+{
+	bifang_foreach (const BifangDropped, dropped, dropped_at(p))
+	{
+		const BifangLakeTable *row = &dropped->table;
+
+		(void) bifang_lock_table(row->id, BIFANG_TABLE_DROP);
+		if (bifang_dropped_take(dropped))
+			bifang_purge_table(row, bifang_table_without_metadata(row), dropped->dropped_at);
+	}
+	CommandCounterIncrement();
+	bifang_foreach (const BifangGarbage, g, bifang_catalog_some_garbage(0, is_part_of, p))
+		if (!bifang_catalog_delete_garbage(g))
+			bifang_rest_refuse(p->request, BF_SERVE_COMMIT_FAILED,
+							   "Location %s is being cleaned up. Try again.", bifang_shown(p->dir));
+	CommandCounterIncrement();
+}
+
+const char *
+bifang_rest_free_location(BifangRest *r, BifangName name, const char *location)
+{
+	const BifangOptions o = bifang_rest_options(r, name);
+	const char *dir = bifang_find_location(location);
+	const Place place = {r, bf_ice_serve_canonical(r->arena, dir)};
+
+	if (dir == NULL ||
+		(dropped_at(&place) == NIL && bifang_catalog_some_garbage(0, is_part_of, &place) == NIL))
+		return location;
+	if (has_files(bifang_listing(bifang_store_of(&o)), dir))
+		return bifang_rest_location(bifang_new_table_directory(&o, true));
+	forget_dropped(&place);
+	return location;
+}
+
+/* Checking a directory ------------------------------------------------------------------------- */
 
 BifangRestDirectory
 bifang_rest_check_directory(BifangRest *r, const char *location, int64 table_id, const char *uuid)

@@ -4,7 +4,8 @@
  * The protocol names lake tables, and SQL grants privileges on foreign tables. A role gets the
  * highest right that one of these gives it:
  *
- *   READ    SELECT on a foreign table that shows all of the lake table and its history
+ *   READ    SELECT on a foreign table that shows all of the lake table and its history; or USAGE
+ *           on the server while only an automatic table is bound
  *   WRITE   moreover INSERT, UPDATE and DELETE, because a snapshot can do any of them
  *   ALTER   ownership of a foreign table; or USAGE on the server while no foreign table is bound,
  *           since the role could create the first one
@@ -24,6 +25,7 @@
 #include "pg/catalog/store/access.h"
 #include "pg/ddl/columns/follow.h"
 #include "pg/ddl/options/table_options.h"
+#include "pg/ddl/tables/automatic.h"
 #include "pg/ddl/tables/lifecycle.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/server/encoding.h"
@@ -129,6 +131,8 @@ right_of(const BifangRest *r, const BifangLakeTable *row, const BfIceTable *ice,
 	relids = bound_tables(r, row);
 	if (relids == NIL && r->has_usage)
 		return BIFANG_REST_ALTER;
+	if (r->has_usage && list_length(relids) == 1 && bifang_is_automatic(linitial_oid(relids)))
+		best = BIFANG_REST_READ;
 	bifang_foreach_oid (relid, relids)
 	{
 		const BifangRestRight right = right_by_table(r, relid, ice, why);
@@ -192,6 +196,7 @@ BifangRestTable *
 bifang_rest_open_row(BifangRest *r, BifangName name)
 {
 	BifangRestTable *t = palloc0(sizeof *t);
+	bool is_writable = false;
 	const char *why;
 
 	t->table.options = bifang_rest_options(r, name);
@@ -205,7 +210,9 @@ bifang_rest_open_row(BifangRest *r, BifangName name)
 
 		if (!current_options(relid, &o))
 			continue;
-		t->is_read_only = o.read_only && (t->foreign_tables == NIL || t->is_read_only);
+		/* Nobody has chosen to let an automatic table write. */
+		is_writable |= !o.read_only && !o.automatic;
+		t->is_read_only = (t->is_read_only || o.read_only) && !is_writable;
 		t->foreign_tables = lappend_oid(t->foreign_tables, relid);
 	}
 	return t;

@@ -1,22 +1,30 @@
 /*
  * pg/rest/tables.c: creating, registering, renaming and dropping tables.
  *
- * Each is what the SQL function of that name does, after the checks of privileges.c. A new table
- * has no foreign table until somebody imports it.
+ * Each changes the lake table, after the checks of privileges.c, and then its foreign tables as far
+ * as the role may (sql_objects.h, successors.h). A role that may create tables in the schema gets
+ * maintenance for a new table, and the removal of a dropped table's files.
  */
 #include "pg/rest/internal.h"
 
 #include "catalog/pg_type_d.h"
 #include "foreign/foreign.h"
 #include "miscadmin.h"
+#include "storage/lmgr.h"
 #include "utils/builtins.h"
 
 #include "iceberg/commit/write_properties.h"
 #include "iceberg/serve/serve.h"
+#include "pg/catalog/cache.h"
 #include "pg/catalog/store/access.h"
+#include "pg/ddl/tables/automatic.h"
 #include "pg/ddl/tables/lifecycle.h"
+#include "pg/rest/sql_objects.h"
+#include "pg/rest/successors.h"
 #include "pg/rest/views.h"
+#include "pg/server/attempt.h"
 #include "pg/server/files.h"
+#include "pg/server/lists.h"
 
 bool
 bifang_rest_lock_name(const BifangRest *r, BifangName name)
@@ -80,12 +88,12 @@ bifang_rest_add_table(BifangRest *r, BifangName name, BfIceMetadata *m)
 					  &err);
 	location.store = bifang_store_of(&o);
 	bifang_rest_check_files(r, &location, NULL, m);
-	/* With an origin, the worker would rewrite the engine's files and expire its snapshots unasked.
-	 */
+	row.catalog = bifang_catalog_claim(&o);
+	bifang_rest_create_schema(r, name.ns);
+	/* The origin lets the worker rewrite the engine's files and expire its snapshots. */
 	if (is_ours)
 		BIFANG_CALL(bf_ice_serve_add_defaults, m, bifang_default_properties(&o),
-					BIFANG_ORIGIN_PROPERTY);
-	row.catalog = bifang_catalog_claim(&o);
+					bifang_rest_may_create_in(name.ns) ? "" : BIFANG_ORIGIN_PROPERTY);
 	row.creator = GetUserNameFromId(GetUserId(), false);
 	bifang_file_mode_set(dir, o.file_mode);
 	BIFANG_CALL(bf_ice_serve_write, r->arena, location.store, m, NULL, &recorded);
@@ -93,6 +101,7 @@ bifang_rest_add_table(BifangRest *r, BifangName name, BfIceMetadata *m)
 	bifang_remove_on_abort(metadata_path, 2);
 	bifang_enter_table(&o, &row, metadata_path, is_ours);
 	(void) bifang_rest_keep_namespace(r, name.ns);
+	bifang_rest_take_name(r, name, NULL);
 	return row;
 }
 
@@ -110,15 +119,87 @@ bifang_rest_create_table(BifangRest *r)
 	bifang_rest_check_new_name(r, name);
 	if (location == NULL || location[0] == '\0')
 		location = bifang_rest_location(bifang_new_table_directory(&o, is_staged));
+	location = bifang_rest_free_location(r, name, location);
 	directory = bifang_rest_check_directory(r, location, 0, NULL);
 	bifang_rest_check(r, bf_ice_serve_create(r->arena, r->body, location, &m, &err), &err);
 	bifang_rest_check_properties(r, NULL, m);
-	if (is_staged && directory.is_new)
+	if (directory.is_new)
 		bifang_rest_sign_uuid(m, directory.path);
 	bifang_rest_put_metadata(r, m,
 							 is_staged ? NULL : bifang_rest_add_table(r, name, m).metadata_location,
 							 directory.path);
 	BIFANG_CALL(bifang_rest_make_directories, directory.path, o.file_mode);
+}
+
+static void
+read_metadata(void *arg)
+{
+	BifangTable *t = arg;
+
+	t->ice = bifang_lake_table(CurrentMemoryContext, bifang_store_of_row(&t->row),
+							   t->row.metadata_location);
+}
+
+/*
+ * Locks a table that is to be renamed or dropped, its foreign tables first. `others` is the lock of
+ * those that are not managed. The result has no metadata if that cannot be read.
+ */
+static BifangRestTable *
+open_to_remove(BifangRest *r, BifangName name, const char *action, LOCKMODE others)
+{
+	BifangRestTable *t = bifang_rest_open_row(r, name);
+	const Oid managed = bifang_managing_table(&t->table.row);
+
+	bifang_rest_require(r, t, BIFANG_REST_DROP, action);
+	bifang_foreach_oid (relid, t->foreign_tables)
+		LockRelationOid(relid, relid == managed ? AccessExclusiveLock : others);
+	bifang_table_lock(&t->table.options, BIFANG_TABLE_DROP, &t->table.row);
+	/* The name may have gone to another table during the wait. */
+	t = bifang_rest_open_row(r, name);
+	bifang_rest_require(r, t, BIFANG_REST_DROP, action);
+	(void) bifang_attempt(read_metadata, &t->table);
+	return t;
+}
+
+/*
+ * True if garbage removal is to take the table's files after its drop. With gc.enabled off, a table
+ * says that others need its files.
+ */
+static bool
+loses_files(const BifangTable *t)
+{
+	const bool is_managed = OidIsValid(bifang_managing_table(&t->row));
+
+	if (!bifang_rest_may_create_in(t->row.ns))
+		return false;
+	if (t->ice == NULL)
+		return is_managed;
+	return (is_managed || t->row.creator != NULL) &&
+		   bf_ice_property_bool(t->ice->metadata, BF_ICE_GC_ENABLED, true) &&
+		   bifang_table_may_remove(t->ice, t->row.metadata_location);
+}
+
+static void
+drop_managed(void *options)
+{
+	bifang_drop_managed(options);
+}
+
+static void
+drop_lake_table(BifangRest *r, BifangTable *t, bool purge)
+{
+	if (!loses_files(t) || !bifang_rest_try(r, drop_managed, &t->options))
+		bifang_drop_engine_table(&t->options, &t->row, purge);
+}
+
+/* The foreign tables stay, and get the registered table as their successor. */
+static void
+overwrite_table(BifangRest *r, BifangName name)
+{
+	BifangRestTable *t = open_to_remove(r, name, "overwrite", AccessExclusiveLock);
+
+	bifang_rest_leave_name(r, t, name);
+	drop_lake_table(r, &t->table, false);
 }
 
 void
@@ -130,6 +211,8 @@ bifang_rest_register_table(BifangRest *r)
 						  CStringGetTextDatum(name.ns), CStringGetTextDatum(name.name),
 						  CStringGetTextDatum(bifang_rest_text(r, r->body, "metadata-location"))};
 
+	if (json_is_true(json_object_get(r->body, "overwrite")) && bifang_rest_lock_name(r, name))
+		overwrite_table(r, name);
 	bifang_rest_check_new_name(r, name);
 	bifang_registered_in_doubt = false;
 	(void) bifang_spi_run(
@@ -146,6 +229,8 @@ bifang_rest_register_table(BifangRest *r)
 						   r->catalog.name, name.ns, name.name,
 						   GetUserNameFromId(GetUserId(), false), NULL);
 	(void) bifang_rest_keep_namespace(r, name.ns);
+	bifang_rest_create_schema(r, name.ns);
+	bifang_rest_take_name(r, name, NULL);
 	bifang_rest_put_table(r, bifang_rest_open(r, name));
 }
 
@@ -154,19 +239,16 @@ bifang_rest_rename_table(BifangRest *r)
 {
 	const BifangName from = bifang_rest_identifier(r, json_object_get(r->body, "source"));
 	const BifangName to = bifang_rest_identifier(r, json_object_get(r->body, "destination"));
-	BifangRestTable *t = bifang_rest_open_row(r, from);
-	const int64 checked_id = t->table.row.id;
+	BifangRestTable *t = open_to_remove(r, from, "rename", AccessExclusiveLock);
 
-	bifang_rest_require(r, t, BIFANG_REST_DROP, "rename");
 	if (strcmp(from.ns, to.ns) != 0)
 		bifang_rest_require_usage(r, "move a table to another namespace");
 	bifang_rest_enter_namespace(r, to.ns);
 	refuse_existing(r, to);
 	bifang_rest_refuse_view_name(r, &from, to);
+	bifang_rest_leave_name(r, t, to);
 	bifang_rename_lake_table(&t->table.options, &t->table.row, to);
-	/* The name may have gone to another table during the wait. */
-	if (t->table.row.id != checked_id)
-		bifang_rest_refuse(r, BF_SERVE_NO_TABLE, "Table does not exist: %s.%s", from.ns, from.name);
+	bifang_rest_take_name(r, to, t);
 	(void) bifang_rest_keep_namespace(r, from.ns);
 }
 
@@ -174,14 +256,21 @@ void
 bifang_rest_drop_table(BifangRest *r)
 {
 	const BifangName name = bifang_rest_path_table(r);
-	BifangRestTable *t = bifang_rest_open_row(r, name);
+	const bool purge = json_is_true(json_object_get(r->parameters, "purgeRequested"));
+	BifangRestTable *t = open_to_remove(r, name, "drop", AccessShareLock);
+	const Oid managed = bifang_managing_table(&t->table.row);
 	BifangLakeTable row;
 
-	bifang_rest_require(r, t, BIFANG_REST_DROP, "drop");
-	bifang_table_lock(&t->table.options, BIFANG_TABLE_DROP, &row);
-	/* The name may have gone to another table during the wait. */
-	bifang_rest_require(r, bifang_rest_open_row(r, name), BIFANG_REST_DROP, "drop");
-	bifang_drop_engine_table(&t->table.options, &row,
-							 json_is_true(json_object_get(r->parameters, "purgeRequested")));
+	bifang_rest_leave_name(r, t, name);
+	/* DROP TABLE would hand the files to garbage removal. */
+	if (!loses_files(&t->table))
+		drop_lake_table(r, &t->table, purge);
+	if (OidIsValid(managed) && bifang_relation_named(name) == managed &&
+		bifang_rest_may_create_in(name.ns))
+		bifang_rest_drop_relation(r, managed);
+	if (bifang_rest_find(r, name, &row))
+		drop_lake_table(r, &t->table, purge);
+	if (bifang_automatic_is_unused(managed))
+		bifang_automatic_discard(managed);
 	(void) bifang_rest_keep_namespace(r, name.ns);
 }

@@ -1,0 +1,337 @@
+/*
+ * pg/rest/successors.c: see successors.h.
+ */
+#include "pg/rest/successors.h"
+
+#include "miscadmin.h"
+#include "storage/lmgr.h"
+#include "utils/json.h"
+#include "utils/lsyscache.h"
+
+#include "pg/catalog/rows/release.h"
+#include "pg/catalog/work/warnings.h"
+#include "pg/convert/typemap.h"
+#include "pg/ddl/columns/follow.h"
+#include "pg/ddl/options/table_options.h"
+#include "pg/ddl/tables/automatic.h"
+#include "pg/ddl/tables/lifecycle.h"
+#include "pg/ddl/tables/names.h"
+#include "pg/ddl/tables/primary_key.h"
+#include "pg/rest/sql_objects.h"
+#include "pg/server/encoding.h"
+#include "pg/server/host.h"
+#include "pg/server/lists.h"
+#include "pg/server/sql.h"
+
+/* A row of bifang.former_name: a foreign table as it was when its lake table lost a name. */
+typedef struct Former
+{
+	Oid relid;
+	BifangName sql_name;
+	BifangName bound_to;	/* the lake table's next name */
+	const char *fields;		/* the lake table's columns; see fields_text() */
+	const char *dependents; /* as from bifang_dependents_of() */
+	const char *grants;		/* NULL unless the current role made the row */
+} Former;
+
+/* Returns a text that is equal for schemas whose columns have the same ids, names and types. */
+static const char *
+fields_text(const BfField *fields, int32 n)
+{
+	StringInfoData text;
+
+	check_stack_depth();
+	initStringInfo(&text);
+	for (int32 i = 0; i < n; i++)
+		appendStringInfo(&text, "%d %s %s (%s)", fields[i].id,
+						 fields[i].name != NULL ? bifang_shown(fields[i].name) : "",
+						 bifang_type_text(fields[i].type),
+						 fields_text(fields[i].children, fields[i].n_children));
+	return text.data;
+}
+
+/* The rows ------------------------------------------------------------------------------------- */
+
+/* A dropped foreign table leaves only privileges, which last as long as its lake table's files. */
+static const char forget_lapsed_sql[] =
+	"DELETE FROM bifang.former_name WHERE ctid IN (SELECT ctid FROM bifang.former_name "
+	"WHERE foreign_table NOT IN (SELECT ftrelid FROM pg_foreign_table) AND table_id NOT IN "
+	"(SELECT table_id FROM bifang.dropped_table) FOR UPDATE SKIP LOCKED)";
+
+/* Inserts the row whose columns are the elements of the JSON array $1. */
+static const char insert_sql[] =
+	"INSERT INTO bifang.former_name SELECT v->>0, v->>1, v->>2, (v->>3)::bigint, (v->>4)::oid, "
+	"(v->>5)::oid, v->>6, v->>7, v->>8, v->>9, v->>10, (v->>11)::oid[], v->>12 "
+	"FROM CAST($1 AS json) v";
+
+static void
+insert_former(const BifangLakeTable *row, const Former *f)
+{
+	const char *values[] = {row->catalog,
+							row->ns,
+							row->name,
+							psprintf(INT64_FORMAT, row->id),
+							psprintf("%u", GetUserId()),
+							psprintf("%u", f->relid),
+							f->sql_name.ns,
+							f->sql_name.name,
+							f->bound_to.ns,
+							f->bound_to.name,
+							f->fields,
+							f->dependents,
+							f->grants};
+	StringInfoData json;
+
+	initStringInfo(&json);
+	for (size_t i = 0; i < lengthof(values); i++)
+	{
+		appendStringInfoChar(&json, i == 0 ? '[' : ',');
+		if (values[i] != NULL)
+			escape_json(&json, values[i]);
+		else
+			appendStringInfoString(&json, "null");
+	}
+	appendStringInfoChar(&json, ']');
+	(void) bifang_rest_sql(insert_sql, json.data, NULL);
+}
+
+/* Deletes and returns the rows for the name $2.$3 of the catalog $1. $4 is the current role. */
+static const char take_sql[] =
+	"DELETE FROM bifang.former_name WHERE catalog_name = $1 AND namespace = $2 AND table_name = $3 "
+	"RETURNING foreign_table, sql_schema, sql_name, next_namespace, next_name, fields, "
+	"dependents, CASE WHEN role = $4::oid THEN grants END";
+
+static List *
+take_formers(const BifangRest *r, BifangName name)
+{
+	const BifangSpiRows rows = bifang_rest_sql(take_sql, r->catalog.name, name.ns, name.name,
+											   psprintf("%u", GetUserId()), NULL);
+	List *formers = NIL;
+
+	for (uint64 i = 0; i < rows.n; i++)
+	{
+		Former *f = palloc(sizeof *f);
+
+		*f = (Former){.relid = DatumGetObjectId(bifang_spi_value(&rows, i, 1)),
+					  .sql_name = {bifang_spi_text(&rows, i, 2), bifang_spi_text(&rows, i, 3)},
+					  .bound_to = {bifang_spi_text(&rows, i, 4), bifang_spi_text(&rows, i, 5)},
+					  .fields = bifang_spi_text(&rows, i, 6),
+					  .dependents = bifang_spi_text(&rows, i, 7),
+					  .grants = bifang_spi_text(&rows, i, 8)};
+		formers = lappend(formers, f);
+	}
+	return formers;
+}
+
+void
+bifang_rest_leave_name(BifangRest *r, const BifangRestTable *t, BifangName to)
+{
+	const BfSchema *schema = t->table.ice != NULL ? t->table.ice->schema : NULL;
+
+	if (!bifang_release_is_reached(BIFANG_RELEASE_0_6))
+		return;
+	(void) bifang_rest_sql(forget_lapsed_sql, NULL);
+	(void) take_formers(r, (BifangName){t->table.row.ns, t->table.row.name});
+	bifang_foreach_oid (relid, t->foreign_tables)
+	{
+		const Former f = {.relid = relid,
+						  .sql_name = bifang_name_of_relation(relid),
+						  .bound_to = to,
+						  .fields =
+							  schema != NULL ? fields_text(schema->fields, schema->n_fields) : "",
+						  .dependents = bifang_dependents_of(relid),
+						  .grants = bifang_owns_lake_table(relid) ? bifang_grants_of(relid) : NULL};
+
+		insert_former(&t->table.row, &f);
+		if (schema != NULL)
+			bifang_follow_keep_subset(relid, schema);
+	}
+}
+
+/* Showing the successor ------------------------------------------------------------------------ */
+
+typedef struct Succession
+{
+	BifangRest *request;
+	const BifangTable *successor;
+	Oid relid;
+	const char *key; /* the foreign table's option primary_key, or NULL */
+} Succession;
+
+static void
+follow_columns(void *arg)
+{
+	const Succession *s = arg;
+
+	bifang_rest_follow_columns(s->request, s->relid, NULL, s->successor->ice->metadata);
+}
+
+static void
+keep_key(void *arg)
+{
+	const Succession *s = arg;
+
+	bifang_primary_key_enforce(s->relid, s->successor, s->key);
+}
+
+#define LOST_KEY_HINT "Give the table another key with bifang.set_primary_key()."
+
+/*
+ * Fits a foreign table to the successor that it is bound to. `f` may be NULL. If the role may not
+ * alter the table, or a view needs a column that is gone, the columns stay and match by name.
+ */
+static void
+show_successor(BifangRest *r, const BifangTable *successor, Oid relid, const Former *f)
+{
+	const BfSchema *schema = successor->ice->schema;
+	const bool differs =
+		f == NULL || strcmp(f->fields, fields_text(schema->fields, schema->n_fields)) != 0;
+	Succession s = {r, successor, relid};
+
+	LockRelationOid(relid, differs ? AccessExclusiveLock : AccessShareLock);
+	if (!bifang_table_is_ours(relid))
+		return;
+	s.key = bifang_table_option(relid, "primary_key");
+	if (differs)
+	{
+		bifang_bind_by_names_that_exist(relid, schema);
+		(void) bifang_rest_try(r, follow_columns, &s);
+	}
+	if (s.key != NULL && !bifang_rest_try(r, keep_key, &s))
+	{
+		const char *message =
+			psprintf("table %s has lost its primary key (%s), because an engine replaced it",
+					 bifang_qualified_name(relid), s.key);
+
+		bifang_set_table_option(relid, "primary_key", NULL);
+		bifang_warning_store(successor->row.id, message, LOST_KEY_HINT);
+		ereport(WARNING, (errmsg("%s", message), errhint(LOST_KEY_HINT)));
+	}
+}
+
+/* Returning from a renamed table --------------------------------------------------------------- */
+
+/*
+ * True if the foreign table is still bound to the renamed lake table, and the role could drop that
+ * table. The role could then put its own table below the foreign table in any case.
+ */
+static bool
+may_rebind(BifangRest *r, const Former *f)
+{
+	BifangLakeTable old = {
+		.catalog = r->catalog.name, .ns = f->bound_to.ns, .name = f->bound_to.name};
+
+	return list_member_oid(bifang_bound_tables(&old), f->relid) &&
+		   (!bifang_rest_find(r, f->bound_to, &old) ||
+			(bifang_rest_is_visible(r, &old) &&
+			 bifang_rest_open_row(r, f->bound_to)->right == BIFANG_REST_DROP));
+}
+
+/* Has rows if all OIDs of the array $1 are in the array $2. */
+static const char contained_sql[] = "SELECT 1 WHERE $1::oid[] <@ $2::oid[]";
+
+/*
+ * Does a foreign table that has followed its lake table's rename still stand for the old name? One
+ * that was renamed too goes back only for the sake of its views, or of what it declares.
+ */
+static bool
+means_old_name(const Former *f, bool is_swap)
+{
+	const char *dependents;
+
+	if (bifang_relation_named(f->sql_name) == f->relid)
+		return true;
+	if (bifang_relation_named(f->bound_to) != f->relid)
+		return false;
+	dependents = bifang_dependents_of(f->relid);
+	if (dependents != NULL)
+		return f->dependents != NULL &&
+			   bifang_rest_sql(contained_sql, dependents, f->dependents, NULL).n > 0;
+	return is_swap && (bifang_table_option(f->relid, "primary_key") != NULL ||
+					   !bifang_automatic_is_unused(f->relid));
+}
+
+/* The renamed lake table gets a new foreign table in the place of its managed one. */
+static void
+return_to_name(BifangRest *r, const Former *f, BifangName name)
+{
+	BifangLakeTable old;
+	Oid substitute;
+
+	LockRelationOid(f->relid, AccessExclusiveLock);
+	if (!may_rebind(r, f) || !bifang_rest_rename_relation(r, f->relid, f->sql_name))
+		return;
+	bifang_bind_options(f->relid, name.ns, name.name);
+	if (!bifang_owns_lake_table(f->relid) || !bifang_rest_find(r, f->bound_to, &old))
+		return;
+	substitute = bifang_rest_create_relation(r, &old);
+	if (OidIsValid(substitute))
+		bifang_grants_give(substitute, bifang_grants_of(f->relid));
+}
+
+/* Taking the name ------------------------------------------------------------------------------ */
+
+static Oid
+managed_among(const List *relids)
+{
+	bifang_foreach_oid (relid, relids)
+		if (bifang_owns_lake_table(relid))
+			return relid;
+	return InvalidOid;
+}
+
+static const Former *
+former_of(const List *formers, Oid relid)
+{
+	bifang_foreach (const Former, f, formers)
+		if (f->relid == relid)
+			return f;
+	return NULL;
+}
+
+/* Returns the renamed lake table's managed table if that gets the new name, or else InvalidOid. */
+static Oid
+rename_managed(BifangRest *r, Oid relid, BifangName name, const List *waiting)
+{
+	const bool has_rival = OidIsValid(managed_among(waiting));
+
+	if (!has_rival && bifang_rest_rename_relation(r, relid, name))
+		return relid;
+	if (bifang_automatic_is_unused(relid))
+		bifang_automatic_discard(relid);
+	else if (has_rival)
+		bifang_stop_managing(relid);
+	return InvalidOid;
+}
+
+void
+bifang_rest_take_name(BifangRest *r, BifangName name, const BifangRestTable *renamed)
+{
+	const List *brought = renamed != NULL ? renamed->foreign_tables : NIL;
+	Oid managed = managed_among(brought);
+	const List *formers, *waiting;
+	const BifangRestTable *t;
+
+	if (!bifang_release_is_reached(BIFANG_RELEASE_0_6))
+		return;
+	formers = take_formers(r, name);
+	bifang_foreach (const Former, f, formers)
+		if (!bifang_name_equal(f->bound_to, name) && may_rebind(r, f) &&
+			means_old_name(f, renamed != NULL))
+			return_to_name(r, f, name);
+	t = bifang_rest_open(r, name);
+	waiting = list_difference_oid(t->foreign_tables, brought);
+	if (OidIsValid(managed))
+		managed = rename_managed(r, managed, name, waiting);
+	bifang_foreach_oid (relid, waiting)
+		show_successor(r, &t->table, relid, former_of(formers, relid));
+	if (!OidIsValid(managed) && t->table.row.creator != NULL)
+		managed = bifang_rest_create_relation(r, &t->table.row);
+	bifang_name_give(&t->table.row, name);
+	/* Privileges pass on in a swap, and from a dropped table. A scratch table's do not. */
+	bifang_foreach (const Former, f, OidIsValid(managed) ? formers : NIL)
+		if (f->grants != NULL && f->relid != managed &&
+			(renamed != NULL || bifang_name_equal(f->bound_to, name)))
+			bifang_grants_give(managed, get_rel_name(f->relid) != NULL ? bifang_grants_of(f->relid)
+																	   : f->grants);
+}

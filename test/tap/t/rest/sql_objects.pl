@@ -1,0 +1,202 @@
+# A request on a namespace or a table is the SQL statement, and scripts that declare an engine's tables themselves keep working.
+use strict;
+use warnings;
+use File::Find;
+use JSON::PP;
+use Lake;
+use PostgreSQL::Test::Utils;
+use Test::More;
+
+my $warehouse = PostgreSQL::Test::Utils::tempdir();
+my $node = new_lake('statements', options => "warehouse '$warehouse'", fsync => 'off', client_min_messages => 'error');
+my $role = 'engine';
+
+sub sql { return $node->safe_psql('postgres', $_[0]) }
+sub failure { return ($node->psql('postgres', $_[0]))[2] }
+sub tables { return sql("SELECT string_agg(relname, ' ' ORDER BY relname) FROM pg_class WHERE relnamespace = '$_[0]'::regnamespace AND relkind = 'f'") }
+
+# Returns the answer, with the status in it.
+sub ask
+{
+	my ($operation, @arguments) = @_;
+	my ($parameters, $body) = map { encode_json($_ // {}) } @arguments[ 0, 1 ];
+	my ($status, $answer) = split /[|]/x, sql("SET ROLE $role; SELECT status, convert_from(answer, 'UTF8') FROM bifang.rest_request('lake', '$operation', '$parameters', '$body')"), 2;
+
+	return { status => $status, %{ decode_json($answer || '{}') } };
+}
+
+sub must
+{
+	my $answer = ask(@_);
+
+	die "$_[0]: $answer->{error}{message}\n" if $answer->{status} >= 300;
+	return $answer;
+}
+
+sub at
+{
+	my ($name, $key) = @_;
+	my @levels = split /[.]/x, $name;
+
+	return { $key // 'table' => pop @levels, namespace => \@levels };
+}
+
+# The columns are integers. A name that ends with ! is an identifier field.
+sub create
+{
+	my ($name, $columns, %more) = @_;
+	my $id = 0;
+	my @fields = map { { id => ++$id, name => s/!//rx, type => 'int', required => /!/x ? JSON::PP::true : JSON::PP::false } } split q{ }, $columns;
+
+	return must(createTable => at($name), { schema => { type => 'struct', fields => \@fields, 'identifier-field-ids' => [ map { $_->{id} } grep { $_->{required} } @fields ] }, %more });
+}
+
+sub drop { return must(dropTable => { %{ at($_[0]) }, purgeRequested => $_[1] ? \1 : \0 }) }
+sub move { return must(renameTable => {}, { source => at($_[0], 'name'), destination => at($_[1], 'name') }) }
+
+# Writes a row in the lake table's own order of columns.
+sub fill
+{
+	my ($ns, $table) = split /[.]/x, $_[0];
+
+	return sql(qq{CREATE FOREIGN TABLE filler () SERVER lake OPTIONS (namespace '$ns', "table" '$table'); INSERT INTO filler VALUES ($_[1]);
+		SELECT bifang.flush('filler'); DROP FOREIGN TABLE filler});
+}
+
+sub files_in
+{
+	my @files;
+
+	find(sub { push @files, $File::Find::name if -f }, grep { -d } $_[0] =~ s{\Afile://}{}rx);
+	return @files;
+}
+
+sub sweep
+{
+	return $node->poll_query_until('postgres', q{SET bifang.garbage_grace = 0; DO 'BEGIN PERFORM bifang.remove_garbage(); END';
+		SELECT NOT EXISTS (TABLE bifang.dropped_table) AND NOT EXISTS (SELECT FROM bifang.garbage WHERE reason = 'table dropped')}, "SET\nDO\nt");
+}
+
+sql(q{CREATE ROLE engine IN ROLE pg_read_server_files; CREATE ROLE admin; CREATE ROLE stranger; CREATE ROLE reader; CREATE ROLE guest;
+	GRANT USAGE ON FOREIGN SERVER lake TO engine, admin, stranger; GRANT CREATE ON DATABASE postgres TO engine, admin, guest;
+	ALTER DEFAULT PRIVILEGES FOR ROLE engine GRANT USAGE ON SCHEMAS TO PUBLIC; ALTER DEFAULT PRIVILEGES FOR ROLE engine GRANT SELECT ON TABLES TO reader;
+	CREATE SCHEMA bare AUTHORIZATION engine; CREATE SCHEMA closed});
+
+# Namespaces
+must(createNamespace => {}, { namespace => $_ }) for ['m'], ['old'], [qw(m nested)];
+is(join(q{ }, map { @{$_} } @{ must('listNamespaces')->{namespaces} }), 'bare m old public', 'the schemas that the role may use are namespaces');
+is(sql(q{SELECT nspowner::regrole FROM pg_namespace WHERE nspname LIKE 'm%'}), 'engine', 'a new namespace is a schema');
+is_deeply([ keys %{ must(loadNamespaceMetadata => { namespace => ['m'] })->{properties} } ], ['location'], 'without further properties');
+
+# Create, rename and drop
+my $made = create('m.a', 'id! v');
+is(sql('INSERT INTO m.a VALUES (1, 2); SET ROLE reader; TABLE m.a'), '1|2', 'a new table has default privileges');
+like(failure('INSERT INTO m.a VALUES (1, 3)'), qr/duplicate[ ]key/x, 'and its key');
+ok($made->{metadata}{properties}{'bifang.origin'}, 'and maintenance');
+move('m.a', 'bare.b');
+is(tables('m') . sql('TABLE bare.b'), '1|2', 'a rename moves the SQL table');
+sql(q{ALTER TABLE bare.b RENAME TO c; ALTER TABLE bare.c SET SCHEMA m; SELECT bifang.rename_table('lake', 'm', 'c', 'm', 'd')});
+is(tables('m') . ask(tableExists => at('m.d'))->{status}, 'd204', 'the names agree after renames in SQL');
+drop('m.d');
+is(tables('m'), q{}, 'a drop drops the SQL table');
+is(sql(q{SELECT FROM bifang.undrop_table('lake', 'm', 'd'); IMPORT FOREIGN SCHEMA m FROM SERVER lake INTO closed; TABLE closed.d}), '1|2', 'and can be undone');
+sql('CREATE TABLE bare.heap ()');
+create($_, 'id') for 'bare.heap', 'm.nested.a', 'public.a', 'm.' . 'x' x 64;
+is(tables('m') . tables('bare') . tables('public'), 'p t', 'where SQL cannot have the table, the lake table is created alone');
+drop('bare.heap');
+sql('DROP TABLE bare.heap');
+must(dropNamespace => { namespace => ['bare'] });
+is(sql(q{SELECT to_regnamespace('bare')}), q{}, 'a dropped namespace is no schema');
+
+# Scripts that declare the tables
+create("old.$_", 'id v') for qw(a b c d);
+fill("old.$_", '1, 2') for qw(a c);
+like(failure('SET ROLE guest; CREATE SCHEMA old'), qr/already[ ]exists/x, 'a role without the server takes no schema over');
+is(sql(q{SET ROLE admin; CREATE SCHEMA old; IMPORT FOREIGN SCHEMA old LIMIT TO (a) FROM SERVER lake INTO old; GRANT SELECT ON old.a TO guest;
+	CREATE FOREIGN TABLE old.b (id bigint) SERVER lake; DROP FOREIGN TABLE old.c; IMPORT FOREIGN SCHEMA old EXCEPT (a, b) FROM SERVER lake INTO old;
+	TABLE old.c; SET ROLE reader; TABLE old.a}), "1|2\n1|2", 'CREATE SCHEMA, IMPORT, CREATE FOREIGN TABLE and DROP FOREIGN TABLE work as without automatic tables');
+sql('CREATE VIEW on_a AS TABLE old.a');
+drop('old.a');
+create('old.a', 'v id');
+fill('old.a', '4, 3');
+is(sql('TABLE on_a; SET ROLE guest; TABLE old.a'), "3|4\n3|4", 'an imported table keeps its grants and views through a drop and create');
+create('old.e', 'id');
+is(sql('INSERT INTO old.e VALUES (5); DROP SCHEMA old CASCADE; CREATE SCHEMA old; IMPORT FOREIGN SCHEMA old FROM SERVER lake INTO old; TABLE old.e') . tables('old'),
+	'5a b c d e', 'DROP SCHEMA keeps the rows of an automatic table');
+
+# Drop and create
+sql(q{SET ROLE engine; CREATE FOREIGN TABLE m.k (id int, v int) SERVER lake OPTIONS (managed 'true', primary_key 'id'); GRANT SELECT ON m.k TO guest;
+	RESET ROLE; CREATE VIEW on_k AS SELECT v FROM m.k});
+drop('m.k');
+create('m.k', 'w v id');
+fill('m.k', '3, 2, 1');
+is(sql('TABLE on_k; TABLE m.k'), "2\n1|2|3", 'a table below a view gets the new rows and columns');
+like(failure('INSERT INTO m.k VALUES (1)'), qr/duplicate[ ]key/x, 'and keeps its key');
+drop('m.k');
+create('m.k', 'v');
+like(sql(q{SELECT warnings FROM bifang.lag WHERE foreign_table = 'm.k'::regclass}), qr/lost[ ]its[ ]primary[ ]key/x, 'or reports its loss');
+sql('DROP VIEW on_k');
+drop('m.k');
+create('m.k', 'id');
+is(sql('SET ROLE guest; SELECT count(*) FROM m.k'), 0, 'grants outlast a drop and create');
+sql(q{LOAD 'bifang_fdw'; DROP TABLE m.k});
+is(ask(tableExists => at('m.k'))->{status}, 404, 'DROP TABLE drops the lake table of an automatic table');
+
+# dbt's swap
+for my $run (1 .. 4)
+{
+	create('m.tmp', $run % 2 ? "id v c$run" : "v id c$run");
+	sql("INSERT INTO m.tmp (id, v, c$run) VALUES (0, $run, $run)");
+	move('m.rev', 'm.backup') if $run > 1;
+	move('m.tmp', 'm.rev');
+	sql(q{GRANT SELECT ON m.rev TO guest; CREATE FOREIGN TABLE rev (id int, v int) SERVER lake OPTIONS (namespace 'm')}) if $run == 1;
+	next if $run == 1;
+	sql('CREATE VIEW on_rev AS SELECT v FROM m.rev; IMPORT FOREIGN SCHEMA m LIMIT TO (rev) FROM SERVER lake INTO m') if $run == 2;
+	is(sql("SELECT v + 1 FROM m.backup; TABLE on_rev; TABLE rev; SET ROLE guest; SELECT c$run FROM m.rev"), "$run\n$run\n0|$run\n$run", "all names show run $run");
+	drop('m.backup');
+}
+is(tables('m'), 'rev', 'and no other table stays');
+move('m.rev', 'm.archive');
+$role = 'stranger';
+create('m.rev', 'id v');
+is(sql('TABLE on_rev; TABLE rev'), "4\n0|4", 'another role does not get its table below the view');
+is(ask(updateTable => at('old.e'), { requirements => [], updates => [] })->{status}, 403, 'nor may it write');
+$role = 'engine';
+move('m.archive', 'm.kept');
+sql('CREATE VIEW on_kept AS SELECT v FROM m.kept');
+create('m.archive', 'id v');
+is(sql('TABLE on_kept'), 4, 'a view on the new name keeps the renamed table');
+
+# Register
+create('m.r', 'id');
+my $empty = must(loadTable => at('m.r'))->{'metadata-location'};
+must(updateTable => at('m.r'), { requirements => [], updates => [ { action => 'set-properties', updates => { k => 'v' } } ] });
+is(ask(registerTable => at('m.r'), { 'metadata-location' => $empty })->{status}, 409, 'register does not overwrite unasked');
+is(must(registerTable => at('m.r'), { 'metadata-location' => $empty, overwrite => \1 })->{'metadata-location'}, $empty, 'but with overwrite');
+fill('m.r', 7);
+my $filled = must(loadTable => at('m.r'))->{'metadata-location'};
+drop('m.r');
+must(registerTable => at('m.r2'), { 'metadata-location' => $filled });
+
+# Locations and files
+my %gone;
+for my $way (qw(wiped dropped purged))
+{
+	my $location = "file://$warehouse/m/$way";
+
+	create("m.$way", 'id', location => $location);
+	fill("m.$way", 1);
+	drop("m.$way", $way eq 'purged');
+	$gone{$_} = 1 for grep { /[.](?:parquet|json|avro)\z/x } files_in($location);
+	unlink files_in($location) if $way eq 'wiped';
+	is(create("m.$way", 'id', location => $location)->{metadata}{location} eq $location, $way eq 'wiped', "a table asks for the location of a $way one");
+	fill("m.$way", 2);
+}
+my $shared = create('m.shared', 'id', properties => { 'gc.enabled' => 'false' })->{metadata}{location};
+drop('m.shared');
+ok(sweep(), 'garbage removal ends');
+is(sql('TABLE m.wiped; TABLE m.dropped; TABLE m.purged; TABLE m.r2'), "2\n2\n2\n7", 'it spares the new tables, and a registered one');
+is_deeply([ grep { -e } keys %gone ], [], 'the old files are gone');
+is(sql(q{SELECT 'file://' || path FROM bifang.leftovers()}), $shared, 'only a table with gc.enabled off keeps its files');
+
+done_testing();
