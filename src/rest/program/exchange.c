@@ -248,6 +248,14 @@ on_token_login(void *owner)
 	BfiExchange *x = owner;
 	BfError err = {0};
 
+	if (x->reply.status == 401 && x->second_login != NULL)
+	{
+		x->login = *x->second_login;
+		x->second_login = NULL;
+		bfi_reply_clear(&x->reply);
+		submit(x, BFI_CALL_READ, "checkLogin", "{}", on_token_login);
+		return;
+	}
 	if (x->reply.status == 401 || (x->reply.status == 403 && x->call.login_failed))
 	{
 		x->reply.status = 401;
@@ -268,6 +276,7 @@ request_token(BfiExchange *x, BfError *err)
 	BF_TRY(bf_api_token_request(x->arena, x->head.authorization, form, &credentials, err));
 	BF_TRY(accept_credentials(x, &credentials, err));
 	BF_TRY(check_queue(&x->login, err));
+	x->second_login = credentials.decoded;
 	/* A pooled connection alone would not show that the password has been changed. */
 	submit(x, BFI_CALL_READ, "checkLogin", "{}", on_token_login);
 	return BF_OK;

@@ -27,7 +27,8 @@ typedef struct BfiExchange
 	uint64_t arrived;
 	int64_t arrived_ms;
 	BfApiRequest request;
-	BfApiLogin login; /* the client's login; the role is "" until it is known */
+	BfApiLogin login;				/* the client's login; the role is "" until it is known */
+	const BfApiLogin *second_login; /* the other reading of a token request's login, or NULL */
 	BfBuffer body;
 	BfApiNesting nesting;
 	BfiCall call;

@@ -49,23 +49,22 @@ after_scheme(const char *header, const char *scheme)
 }
 
 static BfStatus
-read_basic(BfArena *a, const char *text, BfApiLogin *login, BfError *err)
+split_basic(BfArena *a, const char *text, BfView *role, BfView *password, BfError *err)
 {
-	BfView password;
-	BfView role;
 	uint8_t *room;
 
 	BF_NEW(a, room, strlen(text), err);
-	if (!bf_base64_decode(bf_api_view(text), room, &password))
+	if (!bf_base64_decode(bf_api_view(text), room, password))
 		BF_FAIL(err, BF_ERR_AUTH, "the Basic login is not base64");
-	role = bf_api_split(&password, ':');
-	return bf_api_login_set(login, role, password, err);
+	*role = bf_api_split(password, ':');
+	return BF_OK;
 }
 
 BfStatus
 bf_api_authorization(BfArena *a, const char *header, BfApiCredentials *out, BfError *err)
 {
 	const char *basic = after_scheme(header, "Basic");
+	BfView role, password;
 
 	out->token = after_scheme(header, "Bearer");
 	if (out->token != NULL)
@@ -74,11 +73,41 @@ bf_api_authorization(BfArena *a, const char *header, BfApiCredentials *out, BfEr
 		BF_FAIL(err, BF_ERR_AUTH,
 				"the request has no login: send a PostgreSQL role and its password as OAuth2 "
 				"client credentials, or by Basic authentication");
-	return read_basic(a, basic, &out->login, err);
+	BF_TRY(split_basic(a, basic, &role, &password, err));
+	return bf_api_login_set(&out->login, role, password, err);
 }
 
 static BfStatus
-read_client(BfArena *a, const char *basic, BfView form, BfApiLogin *login, BfError *err)
+decode_login(BfArena *a, BfView role, BfView password, BfApiLogin *login, BfError *err)
+{
+	const char *id, *secret;
+
+	BF_TRY(bf_api_decode(a, role, true, &id, err));
+	BF_TRY(bf_api_decode(a, password, true, &secret, err));
+	return bf_api_login_set(login, bf_api_view(id), bf_api_view(secret), err);
+}
+
+/* Reads the Basic header of a token request in both ways. */
+static BfStatus
+read_basic(BfArena *a, const char *text, BfApiCredentials *out, BfError *err)
+{
+	BfError ignored = {0};
+	BfView role, password;
+	BfApiLogin *decoded;
+
+	BF_TRY(split_basic(a, text, &role, &password, err));
+	BF_NEW(a, decoded, 1, err);
+	if (decode_login(a, role, password, decoded, &ignored) != BF_OK)
+		return bf_api_login_set(&out->login, role, password, err);
+	/* A login can be too long while it is encoded. */
+	if (bf_api_login_set(&out->login, role, password, &ignored) != BF_OK)
+		out->login = *decoded;
+	out->decoded = bf_api_login_same(&out->login, decoded) ? NULL : decoded;
+	return BF_OK;
+}
+
+static BfStatus
+read_client(BfArena *a, const char *basic, BfView form, BfApiCredentials *out, BfError *err)
 {
 	const char *id;
 	const char *secret;
@@ -86,8 +115,8 @@ read_client(BfArena *a, const char *basic, BfView form, BfApiLogin *login, BfErr
 	BF_TRY(bf_api_form_value(a, form, "client_id", &id, err));
 	BF_TRY(bf_api_form_value(a, form, "client_secret", &secret, err));
 	if (secret == NULL && basic != NULL)
-		return read_basic(a, basic, login, err);
-	return bf_api_login_set(login, bf_api_view(id != NULL ? id : ""),
+		return read_basic(a, basic, out, err);
+	return bf_api_login_set(&out->login, bf_api_view(id != NULL ? id : ""),
 							bf_api_view(secret != NULL ? secret : ""), err);
 }
 
@@ -100,7 +129,7 @@ read_exchange(BfArena *a, const char *basic, BfView form, BfApiCredentials *out,
 	if (actor != NULL)
 		BF_FAIL(err, BF_ERR_VALUE, "a role cannot get a token for another user");
 	if (basic != NULL)
-		return read_basic(a, basic, &out->login, err);
+		return read_basic(a, basic, out, err);
 	BF_TRY(bf_api_form_value(a, form, "subject_token", &out->token, err));
 	if (out->token == NULL)
 		BF_FAIL(err, BF_ERR_VALUE, "parameter \"subject_token\" is missing");
@@ -115,11 +144,12 @@ bf_api_token_request(BfArena *a, const char *header, BfView form, BfApiCredentia
 	const char *grant;
 
 	out->token = NULL;
+	out->decoded = NULL;
 	BF_TRY(bf_api_form_value(a, form, "grant_type", &grant, err));
 	if (grant == NULL)
 		BF_FAIL(err, BF_ERR_VALUE, "parameter \"grant_type\" is missing");
 	if (strcmp(grant, "client_credentials") == 0)
-		return read_client(a, basic, form, &out->login, err);
+		return read_client(a, basic, form, out, err);
 	if (strcmp(grant, TOKEN_EXCHANGE) == 0)
 		return read_exchange(a, basic, form, out, err);
 	BF_FAIL(err, BF_ERR_UNSUPPORTED, "the grant type must be client_credentials or %s",

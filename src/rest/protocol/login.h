@@ -9,6 +9,9 @@
  *   token-exchange       with a valid subject_token, which is how Java refreshes a token
  *   token-exchange       with a Basic header, which Java sends after its token has expired
  *
+ * RFC 6749 has a client form-encode the role and the password in that Basic header, but Iceberg's
+ * own clients do not. So both readings are tried, first the text as it came.
+ *
  * A missing or malformed login is BF_ERR_AUTH. No message quotes a password or a token.
  */
 #ifndef BF_REST_PROTOCOL_LOGIN_H
@@ -31,6 +34,9 @@ typedef struct BfApiCredentials
 {
 	const char *token; /* the access token; NULL if the client sent a role and password */
 	BfApiLogin login;
+	/* Of a token request, the login to try if PostgreSQL refuses the first; NULL if there is none.
+	 */
+	BfApiLogin *decoded;
 } BfApiCredentials;
 
 extern BfStatus

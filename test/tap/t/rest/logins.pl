@@ -59,6 +59,9 @@ is("$issued->{token_type} $issued->{expires_in}", 'bearer 3600', 'a token for cl
 is(role_of($rest, token => $token), 'engine', 'it stands for its role');
 unlike(join(q{ }, $token, map { decode_base64url($_) } split /[.]/x, $token), qr/secret|engine/x, 'and does not show the login');
 is(role_of($rest, token => $rest->token('other:secret')), 'other', 'credentials in a Basic header');
+sql(q{CREATE ROLE plus LOGIN PASSWORD 'a+b/%41='});
+is(role_of($rest, token => $rest->token($_)), 'plus', "that header may be form-encoded or not: $_") for 'plus:a+b/%41=', 'pl%75s:a%2Bb%2F%2541%3D';
+is($rest->token('plus:a%2Bb'), undef, 'a secret can be wrong in both readings');
 is(role_of($rest, token => $rest->request(POST => '/v1/oauth/tokens?grant_type=client_credentials&client_id=other&client_secret=secret')->{json}{access_token}),
 	'other', 'credentials in the query string');
 is(role_of($rest, token => fetch("$exchange&subject_token=$token", token => $token)->{json}{access_token}), 'engine', 'a token is exchanged for a new one');
