@@ -40,6 +40,12 @@ check_parses(BfArena *a, const BfIceMetadata *m)
 	return true;
 }
 
+static bool
+has_name_mapping(const BfIceMetadata *m)
+{
+	return bf_ice_property(m, "schema.name-mapping.default") != NULL;
+}
+
 static void
 check_step(BfArena *a, const BfIceMetadata *base, const json_t *request, const BfIceUpdated *u)
 {
@@ -57,7 +63,9 @@ check_step(BfArena *a, const BfIceMetadata *base, const json_t *request, const B
 	FUZZ_CHECK(!has_added || (u->effects & BF_ICE_CHANGES_ROWS) != 0);
 	if (u->effects != BF_ICE_CHANGES_ROWS)
 		return;
-	FUZZ_CHECK(m->schemas.n == base->schemas.n && m->properties.n == base->properties.n);
+	FUZZ_CHECK(m->schemas.n == base->schemas.n);
+	FUZZ_CHECK(m->properties.n - has_name_mapping(m) ==
+			   base->properties.n - has_name_mapping(base));
 	FUZZ_CHECK(strcmp(m->location, base->location) == 0 && m->refs.n >= base->refs.n);
 	if (has_added)
 		FUZZ_CHECK(bf_ice_serve_update(a, m, "/t/m", request, &again, &err) == BF_OK &&

@@ -159,6 +159,37 @@ check_changes(const char *base_text, const Change *changes, size_t n)
 #define CHECK_CHANGES(base, changes) \
 	check_changes((base), (changes), sizeof(changes) / sizeof(Change))
 
+#define MAPPED(id, name) "{\\'field-id\\':" #id ",\\'names\\':[\\'" name "\\'],\\'fields\\':[]}"
+#define MAPPING(fields) \
+	"{'action':'set-properties','updates':{'schema.name-mapping.default':'[" fields "]'}}"
+
+TEST(iceberg_serve_name_mapping)
+{
+	static const Change changes[] = {
+		{MAPPING(MAPPED(1, "a") "," MAPPED(2, "b")), ROWS, {0}},
+		{MAPPING(MAPPED(1, "b") "," MAPPED(2, "a")), TABLE, {0}},
+		{MAPPING(MAPPED(1, "a")), TABLE, {0}},
+		{MAPPING(MAPPED(1, "a") "," MAPPED(2, "b") "," MAPPED(3, "c")), TABLE, {0}}};
+	BfArena *a = test_arena();
+	BfIceUpdated u;
+
+	CHECK_CHANGES(table_v2, changes);
+	REQUIRE_OK(commit(a, table(a, table_v2), "", changes[1].updates, &u));
+	REQUIRE_OK(commit(a, u.metadata, "", changes[0].updates, &u));
+	EXPECT_EQ(u.effects, TABLE);
+}
+
+TEST(iceberg_serve_without_columns)
+{
+	BfArena *a = test_arena();
+	BfIceMetadata *m;
+	BfIceUpdated u;
+
+	REQUIRE_OK(bf_ice_serve_create(a, request(a, "{'schema':{'fields':[]}}"), "/t", &m, &test_err));
+	REQUIRE_OK(commit(a, m, "", ADD_SCHEMA(FIELD_A) "," USE_SCHEMA, &u));
+	EXPECT_EQ(commit(a, u.metadata, "", ADD_SCHEMA("") "," USE_SCHEMA, &u), BF_ERR_CORRUPT);
+}
+
 /* clang-format off */
 TEST(iceberg_serve_definitions)
 {

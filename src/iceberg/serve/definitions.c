@@ -11,6 +11,7 @@
 #define PARTITION_ID_FIRST 1000
 #define UNSORTED_ID 0
 #define LAST_ADDED (-1)
+#define NEEDS_COLUMN "a schema needs at least one column"
 
 const BfiDefinition bfi_definitions[BFI_N_DEFINITIONS] = {
 	{"schema", "schemas", "schema-id", "current-schema-id", "last-column-id", "add-schema",
@@ -117,11 +118,19 @@ raise_last_id(BfiBuilder *b, int kind, int64_t id, BfError *err)
 	return bfi_json_set(b->root, key, json_integer(id), err);
 }
 
+/* A table can begin without columns. It cannot lose all of them, because it may have rows. */
+static bool
+may_have_schema(const BfiBuilder *b, const json_t *schema)
+{
+	return b->base == NULL || json_array_size(json_object_get(schema, "fields")) > 0;
+}
+
 static BfStatus
 admit_schema(BfiBuilder *b, const json_t *schema, BfError *err)
 {
 	int32_t highest;
 
+	BF_DATA(err, may_have_schema(b, schema), -1, NEEDS_COLUMN);
 	BF_TRY(bfi_validate_schema(b->arena, schema, bfi_tree_number(b->root, "format-version"),
 							   &highest, err));
 	return raise_last_id(b, BFI_SCHEMAS, highest, err);
@@ -211,6 +220,10 @@ bfi_set_definition(BfiBuilder *b, int kind, const json_t *update, BfError *err)
 			"%s: no %s has the id %lld", d->set, d->what, (long long) id);
 	if (id == bfi_tree_number(b->root, d->current))
 		return BF_OK;
+	BF_DATA(err,
+			kind != BFI_SCHEMAS ||
+				may_have_schema(b, json_object_get(all->by_id, bfi_id_key(id).text)),
+			-1, NEEDS_COLUMN);
 	b->effects |= BF_ICE_CHANGES_TABLE;
 	b->has_new_layout = true;
 	return bfi_json_set(b->root, d->current, json_integer(id), err);

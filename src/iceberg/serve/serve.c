@@ -7,6 +7,7 @@
 #include "base/same_text.h"
 #include "iceberg/commit/write_properties.h"
 #include "iceberg/serve/internal.h"
+#include "iceberg/serve/name_mapping.h"
 #include "iceberg/spec/json.h"
 
 #define DEFAULT_FORMAT_VERSION 2
@@ -110,7 +111,11 @@ set_properties(BfiBuilder *b, int kind, const json_t *update, BfError *err)
 	(void) kind;
 	json_object_foreach(given, key, value)
 	{
+		const uint32_t effects = b->effects;
+
 		BF_TRY(change(b, json_object_get(b->root, "properties"), key, json_incref(value), err));
+		if (bf_ice_is_first_name_mapping(b->arena, b->base, key, json_string_value(value)))
+			b->effects = effects | BF_ICE_CHANGES_ROWS;
 	}
 	return BF_OK;
 }

@@ -23,7 +23,8 @@ typedef enum BfIceCommitEffect
 {
 	/*
 	 * The commit adds snapshots, sets the statistics of an added snapshot or of main's head, or
-	 * points a branch at an added snapshot without changing the ref's type or retention.
+	 * points a branch at an added snapshot without changing the ref's type or retention. It may
+	 * also set a first name mapping (name_mapping.h).
 	 */
 	BF_ICE_CHANGES_ROWS = 1,
 	/* The commit changes columns, layout, properties, location, refs, history or other metadata. */

@@ -135,7 +135,6 @@ bfi_validate_schema(BfArena *a, const json_t *schema, int64_t format_version, in
 	BF_TRY(bfi_schema_parse(a, schema, "schema", &parsed, &refusal, err));
 	if (refusal != NULL)
 		BF_FAIL(err, BF_ERR_UNSUPPORTED, "schema: %s", refusal);
-	BF_DATA(err, parsed.n_fields > 0, -1, "a schema needs at least one column");
 	BF_TRY(as_invalid(bfi_check_names(a, NULL, &parsed, err), err));
 	BF_TRY(list_columns(a, &parsed, &columns, err));
 	for (int32_t i = 0; i < columns.n; i++)
