@@ -29,16 +29,21 @@ UPDATE bifang.release SET version = '0.6';
 CREATE TABLE bifang.archived_snapshot (
 	table_id bigint NOT NULL,
 	snapshot_id bigint NOT NULL,
+	parent_id bigint NOT NULL,
 	sequence_number bigint NOT NULL,
 	made_ms bigint NOT NULL,
 	replaced_ms bigint NOT NULL,
 	is_step boolean NOT NULL,
+	is_barrier boolean NOT NULL,
+	kept_until "char" NOT NULL,
 	snapshot bytea NOT NULL,
 	PRIMARY KEY (table_id, snapshot_id)
 ) USING heap;
 CREATE INDEX archived_snapshot_sequence_idx ON bifang.archived_snapshot (table_id, sequence_number);
 CREATE INDEX archived_snapshot_time_idx ON bifang.archived_snapshot (table_id, made_ms, sequence_number);
+CREATE INDEX archived_snapshot_kept_idx ON bifang.archived_snapshot (table_id, kept_until, sequence_number);
 COMMENT ON TABLE bifang.archived_snapshot IS 'Snapshots of frequent flushes that have left the Iceberg metadata, until they expire.';
+COMMENT ON COLUMN bifang.archived_snapshot.kept_until IS 'e: until it expires. h: while the REST catalog serves it to incremental readers.';
 COMMENT ON COLUMN bifang.archived_snapshot.snapshot IS 'Its JSON in UTF-8.';
 REVOKE ALL ON bifang.archived_snapshot FROM PUBLIC;
 SELECT pg_catalog.pg_extension_config_dump('bifang.archived_snapshot', '');

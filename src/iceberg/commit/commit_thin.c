@@ -4,6 +4,7 @@
 #include "iceberg/commit/commit_thin.h"
 
 #include "base/ascii.h"
+#include "base/minmax.h"
 #include "base/sort.h"
 #include "iceberg/commit/write_properties.h"
 #include "iceberg/commit/commit_internal.h"
@@ -22,24 +23,25 @@
 #define ASKED_AGAIN "again" /* the same, within AGAIN_MS of another one */
 #define AGAIN_MS 30000
 
-#define BARRIER "bifang.barrier" /* a key of the summary */
 /* A barrier is due after so many routine snapshots of main, and that part of the rule's age. */
 #define BARRIER_SNAPSHOTS 4
 #define BARRIERS_PER_AGE 4
 
 /* The bounds of a short history. */
 #define RECENT_ON_BIFANG 4
+#define TAGGED_SEQUENCES 2200 /* for 500 flushes */
 #define WHOLE_SUMMARIES 4
 #define LOGGED_METADATA_FILES 10
 
 typedef struct Node
 {
 	const BfIceSnapshot *snapshot;
-	BfIceGap gap;	  /* grows as ancestors are thinned */
-	const char *mark; /* one of those above, or NULL if it is no routine snapshot */
+	BfIceGap gap;	   /* grows as ancestors are thinned */
+	const char *mark;  /* one of those above, or NULL if it is no routine snapshot */
+	int64_t logged_ms; /* its time in the snapshot log; 0 if it is not there */
 	int32_t children;
 	bool kept;
-	bool is_needed; /* it is archived unless it is kept */
+	bool is_needed; /* it is archived until it expires, unless it is kept */
 	bool thinned;
 	bool is_brief;		/* its summary loses figures */
 	bool stops_streams; /* it is a barrier behind a gap */
@@ -121,6 +123,7 @@ static BfStatus
 read_history(Thinning *t, BfError *err)
 {
 	const BfIceSnapshots *snapshots = &t->metadata->snapshots;
+	const BfIceSnapshotLog *log = &t->metadata->snapshot_log;
 
 	BF_NEW(t->commit.arena, t->nodes, snapshots->n, err);
 	for (int32_t i = 0; i < snapshots->n; i++)
@@ -134,6 +137,13 @@ read_history(Thinning *t, BfError *err)
 		ancestor = node_of(t, node->gap.ancestor_id);
 		if (ancestor != NULL)
 			ancestor->children++;
+	}
+	for (int32_t i = 0; i < log->n; i++)
+	{
+		Node *node = node_of(t, log->ids[i]);
+
+		if (node != NULL)
+			node->logged_ms = BF_MAX(node->logged_ms, log->ms[i]);
 	}
 	BF_TRY(read_line(t, BF_ICE_BRANCH_MAIN, &t->main, err));
 	return read_line(t, BF_ICE_BRANCH_BIFANG, &t->bifang, err);
@@ -170,7 +180,7 @@ mark_of(const Thinning *t, const Line *line, int32_t at)
 
 	if (s->parent_id == -1)
 		return NULL;
-	if (t->job->is_asked && line == &t->main && bf_ice_summary(s, BARRIER) == NULL)
+	if (t->job->is_asked && line->nodes[at]->logged_ms != 0 && !bf_ice_is_barrier(s))
 		return follows_asked(line, at) ? ASKED_AGAIN : ASKED;
 	if (at < line->n - 1)
 		return STEP;
@@ -214,7 +224,7 @@ mark_job(const Thinning *t)
 static bool
 is_barrier(const Node *node)
 {
-	return node->mark != NULL && bf_ice_summary(node->snapshot, BARRIER) != NULL;
+	return node->mark != NULL && bf_ice_is_barrier(node->snapshot);
 }
 
 static int64_t
@@ -259,7 +269,7 @@ operation_of(const BfIceSnapshot *s)
 
 	if (s->operation == NULL || strcmp(s->operation, "overwrite") != 0 ||
 		bf_ice_summary(s, BF_ICE_THINNED) == NULL || bf_ice_summary(s, BF_ICE_WRITER) == NULL ||
-		bf_ice_summary(s, BARRIER) != NULL || bf_ice_is_joined(s))
+		bf_ice_is_barrier(s) || bf_ice_is_joined(s))
 		return s->operation;
 	if (bf_ice_summary(s, BF_ICE_CHANGES) != NULL)
 		return "delete";
@@ -304,15 +314,9 @@ keep_referenced(const Thinning *t)
 static void
 keep_rollback_targets(const Thinning *t)
 {
-	const BfIceMetadata *m = t->metadata;
-
-	for (int32_t i = 0; i < m->snapshot_log.n; i++)
-	{
-		Node *node = node_of(t, m->snapshot_log.ids[i]);
-
-		if (node != NULL && m->snapshot_log.ms[i] > node->snapshot->timestamp_ms)
+	for (Node *node = t->nodes; node < t->nodes + t->metadata->snapshots.n; node++)
+		if (node->logged_ms > node->snapshot->timestamp_ms)
 			node->kept = true;
-	}
 }
 
 /* A point that does not exist keeps nothing. */
@@ -331,10 +335,16 @@ keep_fixed(const Thinning *t)
 	}
 }
 
+static bool
+uses_archive(const Thinning *t)
+{
+	return t->job->is_short && t->job->has_archive;
+}
+
 static void
 keep_asked(const Thinning *t)
 {
-	int64_t room = t->job->is_short && t->job->has_archive ? recent_snapshots(t) : INT64_MAX;
+	int64_t room = uses_archive(t) ? recent_snapshots(t) : INT64_MAX;
 
 	for (int32_t i = t->main.n; i-- > 0;)
 	{
@@ -343,6 +353,9 @@ keep_asked(const Thinning *t)
 		node->is_needed = is_asked(node);
 		if (node->is_needed && (room-- > 0 || has_mark(node, ASKED)))
 			node->kept = true;
+		/* The deletes of a flush take room too. */
+		room -= node->is_needed &&
+				(node->gap.changes > 0 || (i > 0 && t->main.nodes[i - 1]->logged_ms == 0));
 	}
 }
 
@@ -443,6 +456,10 @@ keep_on_line(const Thinning *t, const Line *line, int64_t min_snapshots)
 static int32_t
 keep_from_barrier(const Thinning *t)
 {
+	const BfIceMetadata *m = t->metadata;
+	const int64_t tagged = uses_archive(t)
+							   ? bf_ice_oldest_tagged(m, m->last_sequence_number - TAGGED_SEQUENCES)
+							   : bf_ice_horizon(m).held_sequence;
 	int32_t old_changes = 0;
 	int32_t at = t->main.n;
 
@@ -452,7 +469,7 @@ keep_from_barrier(const Thinning *t)
 		const char *operation = operation_of(node->snapshot);
 
 		node->kept = true;
-		if (old_changes >= 2 && is_barrier(node))
+		if (old_changes >= 2 && is_barrier(node) && node->snapshot->sequence_number <= tagged)
 			break;
 		old_changes += !is_young(t, at) && !is_barrier(node) && operation != NULL &&
 					   strcmp(operation, "replace") != 0;
@@ -694,27 +711,40 @@ replaced_ms(const Line *main, int32_t at)
 	return bf_ice_gap(main->nodes[at]->snapshot).first_ms;
 }
 
+/* Incremental readers need the snapshots back to the first barrier beyond the horizon. */
 static BfStatus
 list_archived(const Thinning *t, BfIceThinning *out, BfError *err)
 {
-	const json_t *all = json_object_get(t->metadata->json, "snapshots");
+	const BfIceHorizon horizon = bf_ice_horizon(t->metadata);
+	int32_t first_served = uses_archive(t) ? 0 : t->main.n;
 
+	for (int32_t i = first_served; i < t->main.n; i++)
+	{
+		const BfIceSnapshot *s = t->main.nodes[i]->snapshot;
+
+		if (bf_ice_is_beyond(&horizon, s->sequence_number, s->timestamp_ms) && bf_ice_is_barrier(s))
+			first_served = i;
+	}
 	BF_NEW(t->commit.arena, out->archived, t->main.n, err);
 	for (int32_t i = 0; i < t->main.n; i++)
 	{
 		const Node *node = t->main.nodes[i];
 		const BfIceSnapshot *s = node->snapshot;
-		BfBuffer *text;
+		const char *json;
 
-		if (!node->thinned || !node->is_needed)
+		if (!node->thinned || (!node->is_needed && i < first_served))
 			continue;
-		BF_TRY(bf_buffer_new(t->commit.arena, BF_ICE_JSON_BYTES_MAX, &text, err));
-		if (!bfi_json_write(json_array_get(all, (size_t) (node - t->nodes)), NULL, text))
-			BF_FAIL(err, BF_ERR_NOMEM, "out of memory for JSON text");
-		BF_TRY(bf_buffer_append(text, "", 1, err));
+		BF_TRY(bf_ice_archived_json(t->commit.arena, t->metadata, s, &json, err));
 		out->archived[out->n_archived++] = (BfIceArchived){
-			s->id,		   s->sequence_number,		 s->timestamp_ms, replaced_ms(&t->main, i),
-			is_step(node), (const char *) text->data};
+			.id = s->id,
+			.parent_id = s->parent_id,
+			.sequence_number = s->sequence_number,
+			.made_ms = node->logged_ms != 0 ? node->logged_ms : s->timestamp_ms,
+			.replaced_ms = replaced_ms(&t->main, i),
+			.is_step = node->logged_ms == 0,
+			.is_barrier = is_barrier(node),
+			.kept_until = node->is_needed ? BF_ICE_UNTIL_EXPIRY : BF_ICE_UNTIL_HORIZON,
+			.json = json};
 	}
 	return BF_OK;
 }
@@ -874,7 +904,7 @@ bf_ice_add_barrier(BfArena *a, const BfIceTable *t, const BfIceRoutine *job,
 	status = read_history(&thinning, err);
 	if (status == BF_OK && mark_job(&thinning) &&
 		barrier_is_due(&thinning, host->now_us(host) / 1000))
-		status = bfi_commit_same_files(&thinning.commit, BARRIER, metadata_path, err);
+		status = bfi_commit_same_files(&thinning.commit, BF_ICE_BARRIER, metadata_path, err);
 	return status == BF_OK ? BF_OK : bf_error_object(err, t->metadata_path);
 }
 

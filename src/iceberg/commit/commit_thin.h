@@ -18,7 +18,8 @@
  *   5. It was the head of its branch when a kept snapshot of the other branch was made. Time travel
  *      reads the two as a pair.
  *   6. It has the rows of a flush whose deletes are kept. It stands for both in the snapshot log.
- *   7. It is on main, and not older than the barrier at which thinning ends.
+ *   7. It is on main, and not older than the barrier at which thinning ends. That barrier is not
+ *      later than a tag, from which a consumer may read up to the head.
  *
  * Rules 2, 3 and 5 do not keep a snapshot of the branch bifang that adds nothing to main.
  *
@@ -32,6 +33,8 @@
  *   - Snapshots that a user has asked for are marked too, but last until they expire. Those that
  *     came within 30 seconds of the one before are archived, except for the newest
  *     BF_ICE_RECENT_SNAPSHOTS. All others are kept.
+ *   - Every other thinned snapshot of main is archived while it is within the horizon of
+ *     incremental readers. So is one after a tag, once the tag is 500 flushes behind.
  *
  * A kept snapshot keeps its real parent-snapshot-id, which then names no snapshot, as after an
  * expiry. An engine that needs an unbroken history therefore fails instead of missing a commit.

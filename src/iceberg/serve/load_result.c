@@ -105,6 +105,11 @@ bf_ice_serve_file_text(BfArena *a, const BfIceTable *t, BfIceMetadataFilter view
 	BfIceMetadata *m;
 
 	BF_TRY(read_bytes(a, t, out, err));
+	if (view.lineage != NULL)
+	{
+		BF_TRY(bfi_metadata_parse_after(a, *out, t->metadata->lean ? NULL : t->metadata, &m, err));
+		return bf_ice_lineage_text(a, view.lineage, m, out, err);
+	}
 	/* Loading the table has shown that a plain file is valid JSON. */
 	if (!view.refs_only && view.latest_ms == 0 && out->len > 0 && out->ptr[0] == '{')
 		return BF_OK;

@@ -8,7 +8,7 @@
 
 #include <jansson.h>
 
-#include "iceberg/table/table.h"
+#include "iceberg/serve/lineage.h"
 
 /*
  * Reads the table's metadata file as it is stored, without merging in the hidden (private) branch
@@ -26,6 +26,8 @@ typedef struct BfIceMetadataFilter
 	 * before a time of their own, ignoring main. They also do not get the branch bifang.
 	 */
 	int64_t latest_ms;
+	const BfIceLineage
+		*lineage; /* archived snapshots to add, or NULL; only without other options */
 } BfIceMetadataFilter;
 
 /* Builds a client's metadata filter from the request's parameters "snapshots" and "clientAgeMs". */

@@ -181,6 +181,8 @@ archive(const BifangTable *t, const BfIceThinning *thinned)
 
 	if (bf_ice_expiry(t->ice->metadata, &rule))
 		(void) bifang_archive_expire(t->row.id, t->ice->metadata, rule.max_snapshot_age_ms);
+	if (bifang_archive_exists())
+		bifang_archive_trim(t->row.id, t->ice->metadata);
 	for (int32 i = 0; i < thinned->n_archived; i++)
 		bifang_archive_insert(t->row.id, &thinned->archived[i]);
 }

@@ -15,6 +15,7 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/store/access.h"
 #include "pg/ddl/tables/automatic.h"
+#include "pg/rest/history.h"
 #include "pg/rest/rebase.h"
 #include "pg/rest/statements.h"
 #include "pg/server/backup.h"
@@ -34,6 +35,7 @@ typedef struct Commit
 	BfIceSince on_main;	 /* the snapshots that it adds to main */
 
 	/* The table's state afterwards. */
+	int64 table_id;
 	const BfIceMetadata *metadata;
 	const char *metadata_path;
 } Commit;
@@ -246,6 +248,7 @@ try_commit(BifangRest *r, Commit *c)
 	const BifangRestTable *t = bifang_rest_open(r, c->name);
 	const BifangLakeTable *row = &t->table.row;
 	const BfIceMetadata *base = bifang_rest_public_metadata(r, &t->table);
+	const BfIceLineage *restored = bifang_rest_restore(r->arena, row->id, c->request, &base);
 	BfIceUpdated updated;
 	BfError err = {0};
 	BfStore *store;
@@ -254,6 +257,7 @@ try_commit(BifangRest *r, Commit *c)
 	bifang_rest_require(r, t, BIFANG_REST_WRITE, "write to");
 	updated = apply_request(r, t, base, c);
 	c->metadata = updated.metadata;
+	c->table_id = row->id;
 	c->metadata_path = row->metadata_location;
 	if (updated.effects == 0)
 		return true;
@@ -272,6 +276,7 @@ try_commit(BifangRest *r, Commit *c)
 	if (c->rebase != NULL)
 		c->metadata = updated.metadata = rebased(r, t, store, base, c);
 	c->metadata_path = move_pointer(r, row, store, updated.metadata);
+	bifang_rest_unarchive(row->id, restored);
 	if (t->foreign_tables != NIL)
 	{
 		const BfIceTable *after = bifang_lake_table(CurrentMemoryContext, store, c->metadata_path);
@@ -306,7 +311,7 @@ bifang_rest_update_table(BifangRest *r)
 	Commit c = {bifang_rest_path_table(r), r->body};
 
 	commit_table(r, &c);
-	bifang_rest_put_metadata(r, c.metadata, c.metadata_path, NULL);
+	bifang_rest_put_committed(r, c.table_id, c.metadata, c.metadata_path);
 }
 
 static int

@@ -97,11 +97,13 @@ extern bool bifang_rest_has_members(const BifangRest *r, const char *ns);
 extern void bifang_rest_put_table(BifangRest *r, const BifangRestTable *t);
 /*
  * Answers with a LoadTableResult for metadata in memory, of a table that the role may change.
- * `metadata_path` is NULL for a staged table. `table_dir` is NULL in the answer to a commit, which
- * has no credentials.
+ * `metadata_path` is NULL for a staged table.
  */
 extern void bifang_rest_put_metadata(BifangRest *r, const BfIceMetadata *m,
 									 const char *metadata_path, const char *table_dir);
+/* Answers a commit with the table's new metadata. `table_id` is 0 for a new table. */
+extern void bifang_rest_put_committed(BifangRest *r, int64 table_id, const BfIceMetadata *m,
+									  const char *metadata_path);
 /* Creates the data and metadata directories of a local table, for engines to write into. */
 extern BfStatus bifang_rest_make_directories(const char *table_dir, int file_mode, BfError *err);
 /*

@@ -6,6 +6,7 @@
 #include "access/xlog.h"
 
 #include "iceberg/serve/load_result.h"
+#include "pg/rest/history.h"
 #include "pg/rest/statements.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
@@ -47,9 +48,23 @@ bifang_rest_put_metadata(BifangRest *r, const BfIceMetadata *m, const char *meta
 {
 	BfView text = BIFANG_RESULT(BfView, bf_ice_serve_text, r->arena, m);
 
-	put_result(r, metadata_path, text, table_dir,
-			   table_dir != NULL ? requested_credentials(r, table_dir, true) : NULL);
+	put_result(r, metadata_path, text, table_dir, requested_credentials(r, table_dir, true));
 	r->etag = metadata_path != NULL ? bf_ice_serve_etag(r->arena, metadata_path, false) : NULL;
+}
+
+void
+bifang_rest_put_committed(BifangRest *r, int64 table_id, const BfIceMetadata *m,
+						  const char *metadata_path)
+{
+	const BfIceLineage *lineage = bifang_rest_lineage(r->arena, table_id, m);
+	BfView text;
+
+	if (lineage != NULL)
+		BIFANG_CALL(bf_ice_lineage_text, r->arena, lineage, m, &text);
+	else
+		BIFANG_CALL(bf_ice_serve_text, r->arena, m, &text);
+	put_result(r, metadata_path, text, NULL, NULL);
+	r->etag = bf_ice_serve_etag(r->arena, metadata_path, false);
 }
 
 BfIceMetadata *
@@ -103,6 +118,8 @@ bifang_rest_put_table(BifangRest *r, const BifangRestTable *t)
 		r->status = STATUS_NOT_MODIFIED;
 		return;
 	}
+	if (!view.refs_only && view.latest_ms == 0)
+		view.lineage = bifang_rest_lineage(r->arena, t->table.row.id, ice->metadata);
 	BIFANG_CALL(bf_ice_serve_file_text, r->arena, ice, view, &text);
 	put_result(r, t->table.row.metadata_location, text, bf_location_root(&ice->location), config);
 }

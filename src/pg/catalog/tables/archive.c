@@ -4,6 +4,7 @@
 #include "pg/catalog/tables/archive.h"
 
 #include "access/xact.h"
+#include "miscadmin.h"
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
@@ -14,6 +15,7 @@
 
 #define BY_ID "archived_snapshot_pkey"
 #define BY_SEQUENCE "archived_snapshot_sequence_idx"
+#define BY_KEPT "archived_snapshot_kept_idx"
 #define BY_TIME "archived_snapshot_time_idx"
 
 typedef struct Row
@@ -23,9 +25,11 @@ typedef struct Row
 } Row;
 
 #define AT(member) BIFANG_MEMBER(Row, member)
-static const Size columns[] = {
-	AT(table_id),		AT(is.id),		AT(is.sequence_number),		 AT(is.made_ms),
-	AT(is.replaced_ms), AT(is.is_step), AT(is.json) | BIFANG_AS_TEXT};
+static const Size columns[] = {AT(table_id),	  AT(is.id),
+							   AT(is.parent_id),  AT(is.sequence_number),
+							   AT(is.made_ms),	  AT(is.replaced_ms),
+							   AT(is.is_step),	  AT(is.is_barrier),
+							   AT(is.kept_until), AT(is.json) | BIFANG_AS_TEXT};
 static const BifangFields fields =
 	BIFANG_FIELDS("archived_snapshot", Row, BIFANG_NO_MEMBER, columns);
 
@@ -84,6 +88,55 @@ bifang_archive_list(int64 table_id, Snapshot snap)
 	if (!bifang_archive_exists())
 		return NIL;
 	return bifang_fields_list(&fields, &(BifangLookup){BY_SEQUENCE, {BIFANG_IS(table_id)}, snap});
+}
+
+void
+bifang_archive_visit(int64 table_id, bool (*visit)(void *arg, const BfIceArchived *s), void *arg)
+{
+	BifangCursor c;
+	Row row;
+
+	if (!bifang_archive_exists())
+		return;
+	bifang_cursor_open(&c, &fields,
+					   &(BifangLookup){BY_SEQUENCE, {BIFANG_IS(table_id)}, .backward = true});
+	while (bifang_cursor_next(&c, &row) && visit(arg, &row.is))
+		CHECK_FOR_INTERRUPTS();
+	bifang_cursor_close(&c);
+}
+
+void
+bifang_archive_delete(int64 table_id, int64 id)
+{
+	(void) bifang_fields_delete_all(&fields,
+									&(BifangLookup){BY_ID, {BIFANG_IS(table_id), BIFANG_IS(id)}});
+}
+
+void
+bifang_archive_trim(int64 table_id, const BfIceMetadata *m)
+{
+	const BfIceHorizon horizon = bf_ice_horizon(m);
+	BifangLookup served = {BY_KEPT, {BIFANG_IS(table_id), BIFANG_IS_CHAR(BF_ICE_UNTIL_HORIZON)}};
+	int64 barrier = 0;
+	BifangCursor c;
+	Row row;
+
+	for (int32 i = 0; i < m->snapshots.n; i++)
+	{
+		const BfIceSnapshot *s = &m->snapshots.all[i];
+
+		if (bf_ice_is_beyond(&horizon, s->sequence_number, s->timestamp_ms) && bf_ice_is_barrier(s))
+			barrier = Max(barrier, s->sequence_number);
+	}
+	bifang_cursor_open(&c, &fields, &served);
+	while (bifang_cursor_next(&c, &row) &&
+		   bf_ice_is_beyond(&horizon, row.is.sequence_number, row.is.made_ms))
+		if (row.is.is_barrier)
+			barrier = Max(barrier, row.is.sequence_number);
+	bifang_cursor_close(&c);
+	served.key[2] = (BifangKeyMatch) BIFANG_BETWEEN(0, barrier - 1);
+	(void) bifang_fields_delete_all(&fields, &served);
+	CommandCounterIncrement();
 }
 
 /* Deletes a table's oldest rows, up to a sequence number and a time of replacement. */

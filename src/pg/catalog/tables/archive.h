@@ -33,6 +33,15 @@ extern const BfIceArchived *bifang_archive_at(int64 table_id, int64 ms, Snapshot
 
 /* Returns all archived snapshots of a table (BfIceArchived *), oldest first. */
 extern List *bifang_archive_list(int64 table_id, Snapshot snap);
+/* Calls `visit` for a table's archived snapshots, newest first, until it returns false. */
+extern void
+bifang_archive_visit(int64 table_id, bool (*visit)(void *arg, const BfIceArchived *s), void *arg);
+
+/* Deletes an archived snapshot that the table's metadata lists again. */
+extern void bifang_archive_delete(int64 table_id, int64 id);
+/* Deletes the snapshots that only incremental readers needed, up to a barrier beyond the horizon.
+ */
+extern void bifang_archive_trim(int64 table_id, const BfIceMetadata *m);
 /*
  * Deletes the archived snapshots that were superseded more than `age_ms` ago, and that precede all
  * of main's snapshots in the metadata. Returns their number.
