@@ -9,7 +9,6 @@
 #include "rest/protocol/login.h"
 #include "rest/protocol/nesting.h"
 #include "rest/protocol/routes.h"
-#include "rest/protocol/series.h"
 #include "rest/protocol/token.h"
 #include "rest/protocol/url.h"
 
@@ -307,33 +306,4 @@ TEST(rest_protocol_log_text)
 	EXPECT_STR(bf_api_log_text(bf_api_view("a\n\"\\\x7f\xc2\x9b\xff \xc3\xa9"), out, sizeof out),
 			   "a\\x0a\\x22\\x5c\\x7f\\xc2\\x9b\\xff \xc3\xa9");
 	EXPECT_STR(bf_api_log_text(bf_api_view("\n\n\n"), out, 9), "\\x0a\\x0a");
-}
-
-/* Returns how long before its arrival the load's transaction can have begun. */
-static int64_t
-lead_of(BfApiSeries *s, BfApiLoad load)
-{
-	const int64_t begin_ms = bf_api_series_begin(s, &load);
-
-	bf_api_series_add(s, &load);
-	return load.arrived_ms - begin_ms;
-}
-
-TEST(rest_protocol_series)
-{
-	static BfApiSeries s;
-
-	EXPECT_EQ(lead_of(&s, (BfApiLoad){1, 'a', 100000, 120000}), 5000);
-	EXPECT_EQ(lead_of(&s, (BfApiLoad){2, 'c', 120001, 120005}), 5000);
-	EXPECT_EQ(lead_of(&s, (BfApiLoad){1, 'b', 120010, 127000}), 25010);
-	EXPECT_EQ(lead_of(&s, (BfApiLoad){1, 'c', 127000, 127100}), 32000);
-	/* A transaction began after the last load of each of its tables. */
-	EXPECT_EQ(lead_of(&s, (BfApiLoad){1, 'a', 127200, 135000}), 12190);
-	EXPECT_EQ(lead_of(&s, (BfApiLoad){1, 'c', 135000, 135100}), 12800);
-	EXPECT_EQ(lead_of(&s, (BfApiLoad){1, 'c', 135100, 135200}), 5000);
-	EXPECT_EQ(lead_of(&s, (BfApiLoad){1, 'd', 135200, 135300}), 5100);
-	EXPECT_EQ(lead_of(&s, (BfApiLoad){1, 'e', 140301, 140400}), 5000);
-	for (int64_t i = 0; i < BF_API_SERIES_LOADS + 9; i++)
-		EXPECT_EQ(lead_of(&s, (BfApiLoad){3, (uint64_t) i, 200000 + i, 200000 + i}),
-				  5000 + (i < BF_API_SERIES_LOADS ? i : BF_API_SERIES_LOADS));
 }

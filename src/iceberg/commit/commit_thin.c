@@ -97,6 +97,23 @@ bf_ice_lists_own_files(const char *name)
 		   (end - uuid_length)[BFI_UUID_VERSION_AT] == BFI_UUID_OWN_FILES;
 }
 
+BfIceChanged
+bf_ice_changed(const BfIceSnapshot *s)
+{
+	const char *text = bf_ice_summary(s, BF_ICE_CHANGED);
+	const char *comma = text != NULL && s->timestamp_ms > 0 ? strchr(text, ',') : NULL;
+	int64_t first = -1, last = -1;
+
+	if (comma != NULL)
+	{
+		(void) bf_ascii_number(text, (size_t) (comma - text), s->timestamp_ms, &first);
+		(void) bf_ascii_number(comma + 1, strlen(comma + 1), s->timestamp_ms, &last);
+	}
+	if (first < 0 || last < 0)
+		return (BfIceChanged){0, s->timestamp_ms};
+	return (BfIceChanged){s->timestamp_ms - first, s->timestamp_ms - last};
+}
+
 /* Reading the history ------------------------------------------------------------------------- */
 
 /* The branch bifang ends where its ancestors are main's. */
@@ -672,6 +689,24 @@ write_summary(const Node *node, json_t *list, BfError *err)
 	return put_summary(node, list, BF_ICE_THINNED, gap, err);
 }
 
+static BfStatus
+put_changed(const Thinning *t, const Node *node, json_t *list, BfError *err)
+{
+	const BfIceChanged *changed = &t->job->changed;
+	const BfIceSnapshot *s = node->snapshot;
+	const char *text;
+
+	if (s->sequence_number <= t->job->heads_sequence || node->logged_ms == 0 ||
+		changed->last_ms == 0 || s->operation == NULL || strcmp(s->operation, "replace") == 0)
+		return BF_OK;
+	BF_TRY_PTR(t->commit.arena, text,
+			   bf_arena_printf(t->commit.arena, "%lld,%lld",
+							   (long long) BF_MAX(s->timestamp_ms - changed->first_ms, 0),
+							   (long long) BF_MAX(s->timestamp_ms - changed->last_ms, 0)),
+			   err);
+	return put_summary(node, list, BF_ICE_CHANGED, text, err);
+}
+
 /* Takes the thinned snapshots out of a list of the tree. */
 static BfStatus
 write_list(const Thinning *t, const char *key, BfError *err)
@@ -688,9 +723,11 @@ write_list(const Thinning *t, const char *key, BfError *err)
 		if (node != NULL && node->thinned)
 			continue;
 		BF_TRY(bfi_json_append(left, json_incref(item), err));
-		if (node != NULL && node->mark != NULL && json_object_get(item, "summary") != NULL)
-			BF_TRY(t->job->age_ms >= 0 ? write_summary(node, left, err)
-									   : put_summary(node, left, BF_ICE_ROUTINE, node->mark, err));
+		if (node == NULL || node->mark == NULL || json_object_get(item, "summary") == NULL)
+			continue;
+		BF_TRY(put_changed(t, node, left, err));
+		BF_TRY(t->job->age_ms >= 0 ? write_summary(node, left, err)
+								   : put_summary(node, left, BF_ICE_ROUTINE, node->mark, err));
 	}
 	return bfi_json_set(t->commit.root, key, json_incref(left), err);
 }

@@ -75,6 +75,22 @@
 extern bool bf_ice_lists_own_files(const char *name);
 
 /*
+ * Summary key of a flush: how many milliseconds before the snapshot PostgreSQL made the flush's
+ * first and last change, as in "830,12".
+ */
+#define BF_ICE_CHANGED "bifang.changed"
+
+/* The times of the first and the last change in a flush. A time that is not known is 0. */
+typedef struct BfIceChanged
+{
+	int64_t first_ms;
+	int64_t last_ms;
+} BfIceChanged;
+
+/* Returns a snapshot's BF_ICE_CHANGED. Without that key, last_ms is the snapshot's own time. */
+extern BfIceChanged bf_ice_changed(const BfIceSnapshot *s);
+
+/*
  * Describes a maintenance job for the removal of old routine snapshots (thinning). The job has made
  * its Iceberg commits in a transaction that is still open.
  */
@@ -86,9 +102,10 @@ typedef struct BfIceRoutine
 	int64_t age_ms;
 	const BfIceAt *fixed; /* the snapshots that foreign tables are pinned to, which are kept */
 	int32_t n_fixed;
-	bool is_short;	  /* true if the table has a short history, bounded by snapshot counts */
-	bool is_asked;	  /* true if a user requested the job */
-	bool is_for_load; /* true if the job is a flush because another engine loads the table */
+	BfIceChanged changed; /* of the changes that main lacked before the job */
+	bool is_short;		  /* true if the table has a short history, bounded by snapshot counts */
+	bool is_asked;		  /* true if a user requested the job */
+	bool is_for_load;	  /* true if the job is a flush because another engine loads the table */
 	/* True if the caller can archive snapshots outside the metadata; otherwise those stay in it. */
 	bool has_archive;
 	/*

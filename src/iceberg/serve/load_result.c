@@ -5,6 +5,7 @@
 
 #include "base/map.h"
 #include "base/text.h"
+#include "iceberg/serve/backdate.h"
 #include "iceberg/spec/internal.h"
 #include "iceberg/spec/json.h"
 #include "iceberg/table/history.h"
@@ -64,38 +65,11 @@ choose_snapshots(BfArena *a, const BfIceMetadata *m, BfIceMetadataFilter view, B
 		BF_TRY(bf_map_put_number(&ids, m->refs.all[i].snapshot_id, 0, &value, err));
 	for (int32_t i = 0; i < m->snapshots.n; i++)
 		if ((!view.refs_only || bf_map_find_number(&ids, m->snapshots.all[i].id) != NULL) &&
-			(view.latest_ms == 0 || !bf_ice_is_of_bifang(&m->snapshots.all[i])))
+			(view.latest_ms == 0 || !bf_ice_is_no_state(m, &m->snapshots.all[i])))
 			BF_TRY(bfi_json_append(kept, json_incref(json_array_get(all, (size_t) i)), err));
 	if (view.latest_ms != 0)
 		(void) json_object_del(json_object_get(m->json, "refs"), BF_ICE_BRANCH_BIFANG);
 	return bfi_json_set(m->json, "snapshots", json_incref(kept), err);
-}
-
-/* Moves the times at the end of a list back, a millisecond apart so that their order stays. */
-static BfStatus
-move_back(const json_t *list, int64_t latest_ms, BfError *err)
-{
-	for (size_t i = json_array_size(list); i > 0; i--, latest_ms--)
-	{
-		json_t *item = json_array_get(list, i - 1);
-
-		if (json_integer_value(json_object_get(item, "timestamp-ms")) <= latest_ms)
-			break;
-		BF_TRY(bfi_json_set(item, "timestamp-ms", json_integer(latest_ms), err));
-	}
-	return BF_OK;
-}
-
-static BfStatus
-hide_later_times(const BfIceMetadata *m, int64_t latest_ms, BfError *err)
-{
-	static const char *const lists[] = {"snapshots", "snapshot-log", "metadata-log"};
-
-	for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++)
-		BF_TRY(move_back(json_object_get(m->json, lists[i]), latest_ms, err));
-	return m->last_updated_ms > latest_ms
-			   ? bfi_json_set(m->json, "last-updated-ms", json_integer(latest_ms), err)
-			   : BF_OK;
 }
 
 BfStatus
@@ -114,9 +88,9 @@ bf_ice_serve_file_text(BfArena *a, const BfIceTable *t, BfIceMetadataFilter view
 	if (!view.refs_only && view.latest_ms == 0 && out->len > 0 && out->ptr[0] == '{')
 		return BF_OK;
 	BF_TRY(bf_ice_metadata_parse(a, out->ptr, out->len, &m, err));
-	BF_TRY(choose_snapshots(a, m, view, err));
 	if (view.latest_ms != 0)
-		BF_TRY(hide_later_times(m, view.latest_ms, err));
+		BF_TRY(bf_ice_backdate(m, view.latest_ms, err));
+	BF_TRY(choose_snapshots(a, m, view, err));
 	return bf_ice_serve_text(a, m, out, err);
 }
 

@@ -23,7 +23,7 @@ typedef struct BfIceMetadataFilter
 	bool refs_only; /* true to send only the snapshots that a branch or a tag references */
 	/*
 	 * Latest timestamp to send, or 0 for no limit. It serves clients that pick the last snapshot
-	 * before a time of their own, ignoring main. They also do not get the branch bifang.
+	 * before a time of their own (backdate.h).
 	 */
 	int64_t latest_ms;
 	const BfIceLineage

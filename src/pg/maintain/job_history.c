@@ -7,6 +7,7 @@
 #include "pg/maintain/job_history.h"
 
 #include "access/xact.h"
+#include "catalog/pg_inherits.h"
 #include "foreign/foreign.h"
 #include "lib/stringinfo.h"
 #include "utils/snapmgr.h"
@@ -16,6 +17,7 @@
 #include "iceberg/commit/commit.h"
 #include "iceberg/commit/commit_thin.h"
 #include "pg/catalog/cache.h"
+#include "pg/catalog/feeds.h"
 #include "pg/catalog/work/jobs.h"
 #include "pg/catalog/point.h"
 #include "pg/table/commit/commit.h"
@@ -29,6 +31,7 @@
 #include "pg/server/lists.h"
 #include "pg/server/storage/storage.h"
 #include "pg/table/owner/witness.h"
+#include "pg/table/unpublished.h"
 
 /* The default of bifang.worker_thin_age. No count of snapshots shortens any other age. */
 #define DEFAULT_THIN_AGE_MS (3600 * 1000)
@@ -44,12 +47,28 @@ has_short_history(const BifangTable *t)
 	return !age.is_option && age.seconds >= 0;
 }
 
+/* The changes of a mirror's source, and of a feed, which is a child, are older than their rows. */
+static BfIceChanged
+find_changed(const BifangTable *t)
+{
+	TimestampTz first, last;
+	bool knows_first;
+
+	if (bf_ice_is_local_copy(t->ice->metadata) || bifang_is_mirror(t->options.relid) ||
+		has_subclass(t->options.relid))
+		return (BfIceChanged){0};
+	knows_first = bifang_unpublished_times(&t->row, &first, &last);
+	return (BfIceChanged){knows_first ? first / 1000 + BIFANG_UNIX_MSECS : 0,
+						  last / 1000 + BIFANG_UNIX_MSECS};
+}
+
 static BifangJobHistory
 begin(const BifangTable *t, bool is_asked)
 {
 	bifang_pointer_forget_moves();
 	return (BifangJobHistory){.relid = t->options.relid,
 							  .is_asked = is_asked,
+							  .changed = find_changed(t),
 							  .uploads =
 								  bifang_uploads_begin(!bf_ice_is_local_copy(t->ice->metadata))};
 }
@@ -191,6 +210,7 @@ static void
 thin(const BifangJobHistory *routine)
 {
 	BfIceRoutine job = {.seen_path = bifang_pointer_first_left(),
+						.changed = routine->changed,
 						.is_asked = routine->is_asked,
 						.is_for_load = routine->is_for_load};
 	BfArena *arena;

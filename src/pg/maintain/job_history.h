@@ -6,6 +6,7 @@
 
 #include "postgres.h"
 
+#include "iceberg/commit/commit_thin.h"
 #include "pg/table/table.h"
 
 /*
@@ -17,6 +18,7 @@ typedef struct BifangJobHistory
 	Oid relid;		  /* the job's table; InvalidOid: the job's history stays as it is made */
 	bool is_asked;	  /* a user has called for the job */
 	bool is_for_load; /* the job is a flush for another engine that loads the table */
+	BfIceChanged changed;
 	struct BifangUploads *uploads;
 } BifangJobHistory;
 

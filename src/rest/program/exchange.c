@@ -20,7 +20,6 @@
 #define TOO_EARLY 425
 
 static const BfApiLogin no_login = {.role = "bifang_rest_health"};
-static BfApiSeries duckdb_loads;
 
 BfiExchange *
 bfi_exchange_new(const BfiOptions *options, const char *target)
@@ -297,8 +296,11 @@ refuse_token(BfiReply *reply, const BfError *err)
 
 static void on_loaded(void *owner);
 
+/* A client's clock may be so much behind. */
+#define CLIENT_CLOCK_MS 500
+
 /* DuckDB ignores a snapshot that is younger than its transaction, as the flush of its own load is.
- * The server shows it no time after the transaction can have begun. */
+ * So the server dates its snapshots back (iceberg/serve/backdate.h). */
 static bool
 is_duckdb(const BfiExchange *x)
 {
@@ -312,7 +314,7 @@ submit_load(BfiExchange *x, const char *more, BfError *err)
 	if (is_duckdb(x))
 		BF_TRY_PTR(x->arena, more,
 				   bf_arena_printf(x->arena, "%s,\"clientAgeMs\":%lld", more,
-								   (long long) (bfi_clock_ms() - x->series_ms)),
+								   (long long) (bfi_clock_ms() - x->arrived_ms + CLIENT_CLOCK_MS)),
 				   err);
 	return submit_operation(x, BFI_CALL_READ, more, on_loaded, err);
 }
@@ -320,13 +322,6 @@ submit_load(BfiExchange *x, const char *more, BfError *err)
 static BfStatus
 begin_load(BfiExchange *x, BfError *err)
 {
-	if (is_duckdb(x))
-	{
-		x->load.client = bf_hash(0, x->head.authorization, strlen(x->head.authorization));
-		x->load.table = bf_hash(0, x->request.table_key, strlen(x->request.table_key));
-		x->load.arrived_ms = x->arrived_ms;
-		x->series_ms = bf_api_series_begin(&duckdb_loads, &x->load);
-	}
 	return submit_load(x, ",\"fresh\":true", err);
 }
 
@@ -378,9 +373,6 @@ on_loaded(void *owner)
 
 	if (x->reply.status != TOO_EARLY)
 	{
-		x->load.answered_ms = bfi_clock_ms();
-		if (is_duckdb(x) && x->reply.status == 200)
-			bf_api_series_add(&duckdb_loads, &x->load);
 		wake(x);
 		return;
 	}

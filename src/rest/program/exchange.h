@@ -12,7 +12,6 @@
 #include "rest/program/flush.h"
 #include "rest/program/options.h"
 #include "rest/protocol/nesting.h"
-#include "rest/protocol/series.h"
 
 #define BFI_BODY_BYTES_MAX ((size_t) 8 << 20)
 /* Size limit for the body of a token request. It is small because that body is buffered before any
@@ -32,8 +31,6 @@ typedef struct BfiExchange
 	BfBuffer body;
 	BfApiNesting nesting;
 	BfiCall call;
-	BfApiLoad load;	   /* this loadTable request; tracked only for DuckDB clients */
-	int64_t series_ms; /* earliest possible start of the DuckDB transaction that loads the table */
 	BfiFlushWaiter waiter;
 	BfiReply reply;
 	/* Why the reply has the last flushed state instead of the latest commits, or NULL. */
