@@ -52,7 +52,7 @@ my @pg = (
 	[ingest => qw(server convert catalog table scan dml maintain ddl)],
 	[worker => qw(server catalog table dml outside maintain ingest)],
 	[admin => qw(server convert catalog table scan dml outside maintain ddl ingest worker)],
-	[rest => qw(server convert catalog table scan dml maintain ddl worker admin)],
+	[rest => qw(server convert catalog table scan dml maintain ddl ingest worker admin)],
 	[entry => qw(server catalog table scan facade query dml outside maintain ddl ingest worker admin)]);
 
 # The subfolders of each divided folder of src/pg, from the bottom to the top. "." stands for the folder's own files.

@@ -32,6 +32,8 @@ extern Oid bifang_mirror_define_schema(FunctionCallInfo fcinfo);
 extern bool bifang_mirror_outdate(Oid target);
 /* Raises if the current user could not mirror from that server. */
 extern void bifang_remote_upstream_try(Oid server, bool *logged_in);
+/* Raises if that server does not take a login and answer a query, each within `timeout_s`. */
+extern void bifang_remote_upstream_ping(Oid server, int timeout_s);
 /* Drops the single mirrors whose tables are gone, and the slots that no mirror uses. */
 extern void bifang_capture_sweep(void);
 /*

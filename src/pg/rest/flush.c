@@ -135,7 +135,7 @@ flush_in_session(Oid relid)
 	const BifangIdentitySwitch before = bifang_become_owner(relid);
 
 	use_database_settings();
-	bifang_flush_for_load(relid);
+	bifang_flush_for_load(relid, NIL);
 	bifang_become_again(before);
 }
 

@@ -4,6 +4,10 @@
  * An ingest calls the functions of constraints and casts with the owner's rights. Another role's
  * session is no place for that: its temporary tables, its settings and the types in its compiled
  * functions would all reach that code.
+ *
+ * A load promises what a SELECT sees, and a SELECT of a mirror needs no source. So while the worker
+ * is slow, the session asks whether the sources answer. If one does not, or if a mirror's ingest
+ * fails, another worker flushes without that source.
  */
 #include "pg/rest/internal.h"
 
@@ -19,11 +23,14 @@
 #include "utils/wait_event.h"
 
 #include "pg/admin/calls/flush.h"
+#include "pg/catalog/feeds.h"
+#include "pg/ingest/job/ingest.h"
 #include "pg/server/attempt.h"
 #include "pg/server/roles.h"
 #include "pg/worker/worker.h"
 
 #define LOOK_MS 10
+#define OUTAGE_LOOK_MS 500
 #define TEXT_BYTES 1024
 
 typedef struct Request
@@ -37,6 +44,8 @@ typedef struct Request
 	int sqlerrcode; /* 0: no error was caught */
 	char message[TEXT_BYTES];
 	char hint[TEXT_BYTES];
+
+	Oid left_out[FLEXIBLE_ARRAY_MEMBER]; /* as for bifang_ingest_without; InvalidOid ends them */
 } Request;
 
 static void
@@ -44,8 +53,11 @@ flush_as_owner(void *arg)
 {
 	const Request *request = arg;
 	const BifangIdentitySwitch before = bifang_become_owner(request->relid);
+	List *left_out = NIL;
 
-	bifang_flush_for_load(request->relid);
+	for (const Oid *oid = request->left_out; OidIsValid(*oid); oid++)
+		left_out = lappend_oid(left_out, *oid);
+	bifang_flush_for_load(request->relid, left_out);
 	bifang_become_again(before);
 }
 
@@ -110,16 +122,88 @@ start_worker(dsm_segment *segment)
 	return handle;
 }
 
+typedef struct Outages
+{
+	Oid relid;
+	const List *known;
+	List *found;
+} Outages;
+
+/* Ends with an error, which releases its locks: the worker must not wait behind DDL that waits for
+ * them. */
+static void
+look_for_outages(void *arg)
+{
+	Outages *o = arg;
+
+	SetConfigOption("lock_timeout", "100", PGC_USERSET, PGC_S_SESSION);
+	o->found = bifang_ingest_outages(o->relid, o->known);
+	elog(ERROR, "the sources were asked");
+}
+
+static List *
+new_outages(Oid relid, const List *known)
+{
+	Outages o = {relid, known};
+
+	(void) bifang_attempt(look_for_outages, &o);
+	return o.found;
+}
+
+/* Waits for the worker's end. Returns the outages for which it was stopped, if any. */
+static List *
+await_worker(BackgroundWorkerHandle *worker, Oid relid, const List *left_out)
+{
+	List *outages = NIL;
+	pid_t pid;
+
+	while (GetBackgroundWorkerPid(worker, &pid) != BGWH_STOPPED)
+	{
+		const int events = WaitLatch(MyLatch, WL_LATCH_SET | WL_TIMEOUT | WL_EXIT_ON_PM_DEATH,
+									 OUTAGE_LOOK_MS, PG_WAIT_EXTENSION);
+
+		ResetLatch(MyLatch);
+		CHECK_FOR_INTERRUPTS();
+		if ((events & WL_TIMEOUT) != 0 && outages == NIL)
+			outages = new_outages(relid, left_out);
+		if (outages != NIL)
+			TerminateBackgroundWorker(worker);
+	}
+	return outages;
+}
+
+/* Returns further sources to leave out, if the flush may succeed without them. */
+static List *
+try_flush(Oid relid, const List *left_out, Request *result)
+{
+	const int n = list_length(left_out);
+	dsm_segment *segment = dsm_create(sizeof(Request) + sizeof(Oid) * (Size) (n + 1), 0);
+	Request *request = dsm_segment_address(segment);
+	List *outages;
+
+	*request = (Request){.database = MyDatabaseId, .relid = relid, .lock_timeout_ms = LockTimeout};
+	for (int i = 0; i <= n; i++)
+		request->left_out[i] = i < n ? list_nth_oid(left_out, i) : InvalidOid;
+	outages = await_worker(start_worker(segment), relid, left_out);
+	*result = *request;
+	dsm_detach(segment);
+	if (result->is_committed)
+		return NIL;
+	if (outages != NIL || result->sqlerrcode == 0 ||
+		result->sqlerrcode == ERRCODE_LOCK_NOT_AVAILABLE ||
+		ERRCODE_TO_CATEGORY(result->sqlerrcode) == ERRCODE_TRANSACTION_ROLLBACK)
+		return outages;
+	return n == 0 && bifang_is_mirror(relid) ? list_make1_oid(relid) : new_outages(relid, left_out);
+}
+
 void
 bifang_rest_flush_in_worker(Oid relid)
 {
-	dsm_segment *segment = dsm_create(sizeof(Request), 0);
-	Request result = {.database = MyDatabaseId, .relid = relid, .lock_timeout_ms = LockTimeout};
+	List *left_out = NIL, *more;
+	Request result;
 
-	*(Request *) dsm_segment_address(segment) = result;
-	(void) WaitForBackgroundWorkerShutdown(start_worker(segment));
-	result = *(Request *) dsm_segment_address(segment);
-	dsm_detach(segment);
+	while ((more = try_flush(relid, left_out, &result)) != NIL)
+		left_out = list_concat(left_out, more);
 	if (result.sqlerrcode != 0)
 		ereport(ERROR, (errcode(result.sqlerrcode), errmsg_internal("%s", result.message),
 						result.hint[0] != '\0' ? errhint("%s", result.hint) : 0));

@@ -42,7 +42,7 @@ deliver_earlier(Oid relid)
 
 /* A mirror's ingest may change other tables too, so it comes before the table's history begins. */
 static BifangJobHistory
-ingest_and_begin(Oid relid, BifangJobHistory (*begin)(Oid relid))
+ingest_and_begin(Oid relid, const List *left_out, BifangJobHistory (*begin)(Oid relid))
 {
 	BifangJobHistory history;
 	bool is_mirror;
@@ -50,10 +50,10 @@ ingest_and_begin(Oid relid, BifangJobHistory (*begin)(Oid relid))
 	bifang_table_check_owner(relid);
 	is_mirror = bifang_is_mirror(relid);
 	if (is_mirror)
-		(void) bifang_ingest_table(relid, PG_INT64_MAX, false);
+		bifang_ingest_without(relid, left_out);
 	history = begin(relid);
 	if (!is_mirror && bifang_feeds_of(relid, true) != NIL)
-		(void) bifang_ingest_table(relid, PG_INT64_MAX, false);
+		bifang_ingest_without(relid, left_out);
 	return history;
 }
 
@@ -69,7 +69,7 @@ publish(Oid relid, const BifangJobHistory *history, BifangOptimizeResult *sum)
 void
 bifang_flush_table(Oid relid, BifangOptimizeResult *sum)
 {
-	const BifangJobHistory history = ingest_and_begin(relid, bifang_job_history_begin_asked);
+	const BifangJobHistory history = ingest_and_begin(relid, NIL, bifang_job_history_begin_asked);
 
 	publish(relid, &history, sum);
 	deliver_earlier(relid);
@@ -124,9 +124,10 @@ publish_beside_writers(int64 table_id, const BifangJobHistory *history, Snapshot
 }
 
 void
-bifang_flush_for_load(Oid relid)
+bifang_flush_for_load(Oid relid, const List *left_out)
 {
-	const BifangJobHistory history = ingest_and_begin(relid, bifang_job_history_begin_for_load);
+	const BifangJobHistory history =
+		ingest_and_begin(relid, left_out, bifang_job_history_begin_for_load);
 	Snapshot began = RegisterSnapshot(GetLatestSnapshot());
 	const int64 table_id = lock_if_unpublished(relid, began);
 

@@ -14,10 +14,10 @@ extern void bifang_flush_table(Oid relid, BifangOptimizeResult *sum);
  * Flushes a table before another engine loads it. Publishes all rows and deletes that were
  * committed when the call began, and the data that its topics or its mirror's source had then. Does
  * nothing if another session has published them. Open transactions are not waited for; a lock is
- * waited for until lock_timeout (55P03).
+ * waited for until lock_timeout (55P03). `left_out` is as for bifang_ingest_without.
  *
  * The caller is the table's owner, in a READ COMMITTED transaction that commits right afterwards:
  * UPDATE and DELETE wait from the call's end until then. */
-extern void bifang_flush_for_load(Oid relid);
+extern void bifang_flush_for_load(Oid relid, const List *left_out);
 
 #endif

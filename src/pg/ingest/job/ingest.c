@@ -72,6 +72,7 @@ typedef struct Ingest
 	int64 table_id;
 	int64 at_most;
 	bool accept_loss;
+	const List *left_out; /* the OIDs of feeds */
 	const BifangOptions *feed;
 	BifangFeedMark mark;
 	bool needs_all;			 /* the records that were taken cannot be applied without the others */
@@ -445,6 +446,8 @@ ingest_all(void *arg)
 	foreach (lc, feeds)
 	{
 		in->feed = lfirst(lc);
+		if (list_member_oid(in->left_out, in->feed->relid))
+			continue;
 		if (!in->feed->feed_paused)
 			rows += ingest_feed(in, lnext(feeds, lc) == NULL);
 		else
@@ -463,10 +466,9 @@ awaits_rows_of_dump(Oid relid)
 	return r != NULL && r->loader != 0;
 }
 
-int64
-bifang_ingest_table(Oid relid, int64 at_most, bool accept_loss)
+static int64
+ingest_table(Ingest in)
 {
-	Ingest in = {.relid = relid, .at_most = at_most, .accept_loss = accept_loss};
 	int64 rows;
 	BifangIdentitySwitch caller;
 	List *feeds;
@@ -482,7 +484,7 @@ bifang_ingest_table(Oid relid, int64 at_most, bool accept_loss)
 	if (OidIsValid(bifang_schema_of_mirror(in.relid)))
 	{
 		PreventCommandIfReadOnly("bifang.ingest()");
-		return bifang_ingest_any_mirror(in.relid, at_most);
+		return bifang_ingest_any_mirror(in.relid, in.at_most);
 	}
 	/* In the order of those who alter a feed, and ingest then. */
 	LockRelationOid(in.relid, RowExclusiveLock);
@@ -502,6 +504,20 @@ bifang_ingest_table(Oid relid, int64 at_most, bool accept_loss)
 	bifang_become_again(caller);
 	bifang_progress_end();
 	return rows;
+}
+
+int64
+bifang_ingest_table(Oid relid, int64 at_most, bool accept_loss)
+{
+	return ingest_table((Ingest){.relid = relid, .at_most = at_most, .accept_loss = accept_loss});
+}
+
+void
+bifang_ingest_without(Oid relid, const List *left_out)
+{
+	if (!list_member_oid(left_out, relid))
+		(void) ingest_table(
+			(Ingest){.relid = relid, .at_most = PG_INT64_MAX, .left_out = left_out});
 }
 
 typedef struct Call

@@ -7,10 +7,19 @@
 
 #include "postgres.h"
 
+#include "nodes/pg_list.h"
+
 /*
  * Writes new Kafka records or a mirror's changes into the table, with the checks and locks of
  * bifang.ingest(). Returns the number of ingested rows.
  */
 extern int64 bifang_ingest_table(Oid relid, int64 at_most, bool accept_loss);
+/* Ingests all new records or changes, except those of the feeds, or the mirror, in `left_out`. */
+extern void bifang_ingest_without(Oid relid, const List *left_out);
+/*
+ * Asks the sources without which a query of the table goes on, and gives each a few seconds.
+ * Returns the OIDs of the feeds, or of the mirror, that have got no answer and are not in `known`.
+ */
+extern List *bifang_ingest_outages(Oid relid, const List *known);
 
 #endif

@@ -430,3 +430,22 @@ bifang_remote_upstream_try(Oid server, bool *logged_in)
 	(void) bifang_wire_run(&s->stream, "IDENTIFY_SYSTEM");
 	close_all(&s->upstream, false);
 }
+
+void
+bifang_remote_upstream_ping(Oid server, int timeout_s)
+{
+	BifangRemoteSource *s = palloc0(sizeof *s);
+
+	(void) find_params(&(BifangMirrorSet){.asked.source_server = server}, &s->params);
+	s->params.timeout = Min(s->params.timeout, timeout_s);
+	s->control.source = s;
+	PG_TRY();
+	{
+		(void) bifang_wire_run(&s->control, "SELECT");
+	}
+	PG_FINALLY();
+	{
+		bifang_wire_close(&s->control);
+	}
+	PG_END_TRY();
+}
