@@ -537,9 +537,12 @@ def keys() -> None:
 
 def run_part(name: str, program: Program) -> None:
     import beside
+    import history
 
     if name == "kit":
         kit()
+    elif name == "history":
+        history.history()
     elif name == "keys":
         keys()
     elif name == "flink":

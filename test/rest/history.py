@@ -9,7 +9,7 @@ import engine
 import psycopg2
 from read_all import check, sql
 
-LOADS = int(os.environ.get("REST_LOADS", "130"))
+LOADS = int(os.environ.get("REST_LOADS", "160"))
 
 
 def run(statement: str) -> list:
@@ -17,7 +17,7 @@ def run(statement: str) -> list:
 
 
 def create(table: str) -> None:
-    run(f"""CREATE FOREIGN TABLE {table} (id int, v int) SERVER lake; ALTER TABLE {table} OWNER TO engine;
+    run(f"""CREATE FOREIGN TABLE {table} (id int NOT NULL, v int) SERVER lake; ALTER TABLE {table} OWNER TO engine;
             INSERT INTO {table} VALUES (0, 0); SELECT FROM bifang.flush('{table}')""")
 
 
@@ -33,11 +33,16 @@ def incremental() -> None:
             writer.cursor().execute("CALL bifang.rest_flush('lake', %s)", [request])
             if i == 1:
                 ((start,),) = run("SELECT snapshot_id FROM bifang.refs('consumed') WHERE name = 'main'")
+            if i == 30:
+                python(f"globals().update(late={table}.transaction()) or late.append(rows([(-1, 0)]))")
         scan = f"{table}.incremental_append_scan(from_snapshot_id_exclusive={start}).to_arrow()"
         wanted = [(0, i) for i in range(2, LOADS + 1, 2)] + [(i, 0) for i in range(2, LOADS + 1)]
         check("PyIceberg's incremental scan has every inserted row", sorted(map(tuple, python(scan))), wanted)
+        python("late.commit_transaction()")
+        wanted.insert(0, (-1, 0))
+        check("a commit on an archived parent arrives", run("SELECT count(*) FROM consumed"), [(LOADS + 2,)])
         python(f"{table}.manage_snapshots().create_tag({start}, 'job').commit()")
-        check("also from a tag on an archived snapshot", sorted(map(tuple, python(scan))), wanted)
+        check("the scan works from a tag on an archived snapshot", sorted(map(tuple, python(scan))), wanted)
 
 
 def by_time() -> None:

@@ -1,10 +1,11 @@
 #!/bin/bash
 # Real clients against bifang_rest, all on loopback: `make test-rest`. Not part of `make test`.
-#   test/rest/run.sh [part ...]     kit pyiceberg duckdb clickhouse spark trino flink keys; default: all
-#   test/rest/run.sh quick          the first four, with 20 commits: for CI
+#   test/rest/run.sh [part ...]     kit pyiceberg duckdb clickhouse history spark trino flink keys; default: all
+#   test/rest/run.sh quick          the first five, with 20 commits: for CI
 #   test/rest/run.sh together       the features together on MinIO, for DURATION seconds (3600), with PAUSE seconds between steps (3)
 #   REST_COMMITS                    how many commits each engine must see (200)
 #   REST_STATEMENTS                 how many statements each engine runs beside PostgreSQL's writes (50)
+#   REST_LOADS                      how many flushes for loads PyIceberg reads incrementally (160)
 #   REST_KILLS                      how often the server or the program is killed under each writing engine (8)
 #   STEPS                           only these steps of an engine: reads documents writes orders beside crashes tokens
 #   PEERS                           where the engines are installed (build/peers)
@@ -17,9 +18,9 @@
 [ -x "$PGBIN/bifang_rest" ] || skip "bifang_rest is not built"
 if [ "$*" = quick ]; then
 	export REST_COMMITS=${REST_COMMITS:-20} REST_KILLS=${REST_KILLS:-2} REST_STATEMENTS=${REST_STATEMENTS:-20}
-	set -- kit pyiceberg duckdb clickhouse
+	set -- kit pyiceberg duckdb clickhouse history
 fi
-[ $# -gt 0 ] || set -- kit pyiceberg duckdb clickhouse spark trino flink keys
+[ $# -gt 0 ] || set -- kit pyiceberg duckdb clickhouse history spark trino flink keys
 export TRINO_HOME=${TRINO_HOME:-$PEERS/trino/opt/trino-server}
 
 install_engines || skip "PyIceberg, DuckDB and ClickHouse cannot be installed"
