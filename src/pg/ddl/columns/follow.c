@@ -500,5 +500,15 @@ bifang_follow_columns(Oid relid, const BfIceMetadata *before, const BfIceMetadat
 		check_independent(relid);
 	if (alters)
 		alter_columns(&f);
-	bifang_comments_follow(relid, before, after);
+	/* DuckDB leaves all comments out of a schema that it changes. */
+	bifang_comments_follow(relid, before, after, !alters);
+}
+
+void
+bifang_follow_new_comments(Oid relid, const BfIceMetadata *successor)
+{
+	if (!follows(relid))
+		return;
+	LockRelationOid(relid, ShareUpdateExclusiveLock);
+	bifang_comments_follow(relid, NULL, successor, false);
 }

@@ -28,6 +28,8 @@ bifang_follow_can_require(Oid relid, const BfIceMetadata *before, const BfIceMet
  */
 extern void
 bifang_follow_columns(Oid relid, const BfIceMetadata *before, const BfIceMetadata *after);
+/* The same for the comments alone, of a new lake table that has the same columns. */
+extern void bifang_follow_new_comments(Oid relid, const BfIceMetadata *successor);
 
 /* Returns the name of a column that the foreign table does not show in full, or NULL. It takes no
  * lock, so that a load waits for no DDL. */

@@ -66,6 +66,7 @@
 
 PG_FUNCTION_INFO_V1(bifang_on_alter_foreign_table);
 PG_FUNCTION_INFO_V1(bifang_on_create_foreign_table);
+PG_FUNCTION_INFO_V1(bifang_on_import_foreign_schema);
 
 /* Columns ------------------------------------------------------------------------------------- */
 
@@ -354,8 +355,9 @@ find_current(const BifangOptions *o, BifangLakeTable *row)
 	return bifang_lookup_or_attach(o, row);
 }
 
-void
-bifang_bind_imported(Oid relid)
+/* An imported table of an outside catalog gets its local copy, or brings it up to date. */
+static void
+bind_imported(Oid relid)
 {
 	BifangOptions o;
 	BifangLakeTable row;
@@ -559,5 +561,24 @@ bifang_on_alter_foreign_table(PG_FUNCTION_ARGS)
 	if (bifang_option_in(bifang_altered_options(trigger->parsetree), "table_location") != NULL)
 		bifang_foreach_oid (relid, bifang_tables_of_event(CreateCommandTag(trigger->parsetree)))
 			follow_location(relid);
+	PG_RETURN_NULL();
+}
+
+Datum
+bifang_on_import_foreign_schema(PG_FUNCTION_ARGS)
+{
+	ListCell *lc;
+	List *tables;
+
+	bifang_check_event(fcinfo, "bifang.on_import_foreign_schema()");
+	if (IsBinaryUpgrade)
+		PG_RETURN_NULL();
+	tables = bifang_tables_of_event(CMDTAG_CREATE_FOREIGN_TABLE);
+	foreach (lc, tables)
+	{
+		CHECK_FOR_INTERRUPTS();
+		bind_imported(lfirst_oid(lc));
+		bifang_comments_import(lfirst_oid(lc));
+	}
 	PG_RETURN_NULL();
 }

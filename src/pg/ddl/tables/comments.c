@@ -8,7 +8,6 @@
 #include "catalog/objectaddress.h"
 #include "catalog/pg_class.h"
 #include "commands/comment.h"
-#include "miscadmin.h"
 #include "storage/proc.h"
 #include "utils/guc.h"
 #include "utils/lsyscache.h"
@@ -20,9 +19,7 @@
 #include "pg/catalog/point.h"
 #include "pg/catalog/restoring.h"
 #include "pg/catalog/store/access.h"
-#include "pg/ddl/options/alter.h"
 #include "pg/ddl/options/table_options.h"
-#include "pg/ddl/tables/bind.h"
 #include "pg/ddl/tables/managed.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/tables/probe.h"
@@ -34,8 +31,6 @@
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
 #include "pg/server/sql.h"
-
-PG_FUNCTION_INFO_V1(bifang_on_import_foreign_schema);
 
 /* A column number that stands for neither a column nor the table. */
 #define NO_COLUMN (-1)
@@ -194,26 +189,47 @@ bifang_comments_differ(const BfIceMetadata *before, const BfIceMetadata *after)
 					  bf_ice_property(after, BF_ICE_COMMENT));
 }
 
+static void
+set_comment(Oid relid, int column, const char *utf8)
+{
+	CreateComments(relid, RelationRelationId, column, utf8 != NULL ? bifang_from_utf8(utf8) : NULL);
+	CommandCounterIncrement();
+}
+
 void
-bifang_comments_follow(Oid relid, const BfIceMetadata *before, const BfIceMetadata *after)
+bifang_comments_follow(Oid relid, const BfIceMetadata *before, const BfIceMetadata *after,
+					   bool removes)
 {
 	TupleDesc desc = columns_of(relid);
 
 	for (int column = 0; column <= desc->natts; column++)
 	{
+		const char *old = before != NULL ? lake_comment(before, desc, column) : NULL;
 		const char *text = lake_comment(after, desc, column);
 
-		if (before != NULL ? !same_text(lake_comment(before, desc, column), text)
-						   : text != NULL && GetComment(relid, RelationRelationId, column) == NULL)
-			CreateComments(relid, RelationRelationId, column,
-						   text != NULL ? bifang_from_utf8(text) : NULL);
+		if (!same_text(old, text) && (text != NULL || removes))
+			set_comment(relid, column, text);
 	}
-	CommandCounterIncrement();
+}
+
+/* A comment that another event trigger has made stays. */
+static void
+fill_comments(Oid relid, const BfIceMetadata *m)
+{
+	TupleDesc desc = columns_of(relid);
+
+	for (int column = 0; column <= desc->natts; column++)
+	{
+		const char *text = lake_comment(m, desc, column);
+
+		if (text != NULL && GetComment(relid, RelationRelationId, column) == NULL)
+			set_comment(relid, column, text);
+	}
 }
 
 /* IMPORT FOREIGN SCHEMA can only return CREATE FOREIGN TABLE, which has no place for comments. */
-static void
-comment_table(Oid relid)
+void
+bifang_comments_import(Oid relid)
 {
 	BifangOptions o;
 	BfArena *arena;
@@ -232,27 +248,8 @@ comment_table(Oid relid)
 		return;
 	arena = bifang_arena(CurrentMemoryContext, "comments", BIFANG_ARENA_MAX_METADATA);
 	if (bf_ice_load(arena, bifang_store_of(&o), metadata, NULL, &t, &err) == BF_OK)
-		bifang_comments_follow(relid, NULL, t->metadata);
+		fill_comments(relid, t->metadata);
 	else if (err.code == BF_ERR_CANCEL || err.code == BF_ERR_NOMEM)
 		bifang_report(&err);
 	bifang_arena_free(arena);
-}
-
-Datum
-bifang_on_import_foreign_schema(PG_FUNCTION_ARGS)
-{
-	ListCell *lc;
-	List *tables;
-
-	bifang_check_event(fcinfo, "bifang.on_import_foreign_schema()");
-	if (IsBinaryUpgrade)
-		PG_RETURN_NULL();
-	tables = bifang_tables_of_event(CMDTAG_CREATE_FOREIGN_TABLE);
-	foreach (lc, tables)
-	{
-		CHECK_FOR_INTERRUPTS();
-		bifang_bind_imported(lfirst_oid(lc));
-		comment_table(lfirst_oid(lc));
-	}
-	PG_RETURN_NULL();
 }

@@ -18,10 +18,12 @@
 
 /* False if the two states of a lake table are certain to have the same comments. */
 extern bool bifang_comments_differ(const BfIceMetadata *before, const BfIceMetadata *after);
-/* Gives a locked foreign table the comments that differ between two states of its lake table. With
- * `before` NULL, it fills in those that the foreign table lacks. */
-extern void
-bifang_comments_follow(Oid relid, const BfIceMetadata *before, const BfIceMetadata *after);
+/* Gives a locked foreign table the comments that differ between two states of its lake table.
+ * `before` may be NULL. Without `removes`, a comment that `after` lacks stays. */
+extern void bifang_comments_follow(Oid relid, const BfIceMetadata *before,
+								   const BfIceMetadata *after, bool removes);
+/* Gives an imported table its comments, unless its metadata cannot be read. */
+extern void bifang_comments_import(Oid relid);
 /* Gives the lake table those comments of its main foreign table that it lacks. */
 extern void bifang_comments_publish(Oid relid);
 /* The same at the end of a COMMENT, whose own comment replaces or removes the lake table's. */

@@ -136,6 +136,11 @@ sql(q{BEGIN; SELECT bifang.set_property('c', 'k', 'v'); PREPARE TRANSACTION 'job
 like(stderr_of(q{SET lock_timeout = 1; COMMENT ON FOREIGN TABLE c IS 'local'}), qr/WARNING:\ \ other\ engines/x, 'a lake table that cannot be changed fails no COMMENT');
 sql(q{ROLLBACK PREPARED 'job'});
 
+my $field = { id => 1, name => 'a', type => 'int', required => \0, doc => 'column' };
+$rest->request(POST => $tables, login => 'app:secret', body => { name => 'made', schema => { type => 'struct', fields => [$field] }, properties => { comment => 'table' } });
+alter('made', a => { doc => undef }, b => {});
+is(columns('made') . ' ' . sql(q{SELECT obj_description('made'::regclass)}), 'a integer column, b text table', "a new table's comments reach SQL, and outlive a change of columns that lacks them");
+
 my $dump = $node->basedir . '/dump.sql';
 $node->command_ok(['pg_dump', '--clean', '--include-foreign-data=lake', '-t', 'c', '-f', $dump, 'postgres'], 'a dump with rows');
 sql("\\i $dump");
