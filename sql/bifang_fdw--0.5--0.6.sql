@@ -173,10 +173,10 @@ CREATE FUNCTION bifang.move_to_warehouse("table" regclass) RETURNS integer
 COMMENT ON FUNCTION bifang.move_to_warehouse(regclass) IS
 	'Moves a lake table into the present warehouse of its server, without its history. Also accepts a partitioned table. Returns the number of moved tables.';
 
-CREATE FUNCTION bifang.lag_danger("table" regclass, OUT message text, OUT hint text) RETURNS SETOF record
+CREATE FUNCTION bifang.lag_danger("table" regclass, OUT message text, OUT hint text, OUT alert text) RETURNS SETOF record
 	LANGUAGE C VOLATILE STRICT ROWS 1 AS 'MODULE_PATHNAME', 'bifang_table_danger';
 COMMENT ON FUNCTION bifang.lag_danger(regclass) IS
-	'Returns a row if the table lies in the data directory of a cluster with a standby or a WAL archive. The view bifang.lag uses it.';
+	'Returns a row if an engine''s rows violate a constraint, or if the table lies in the data directory of a cluster with a standby or a WAL archive. The view bifang.lag uses it.';
 
 CREATE OR REPLACE VIEW bifang.lag WITH (security_barrier) AS
 SELECT t.namespace,
@@ -211,7 +211,7 @@ SELECT t.namespace,
 	CASE WHEN l.worker = 'not running' OR l.problem IS NOT NULL OR l.outage_since IS NOT NULL OR w.fails OR m.error IS NOT NULL THEN 'stopped'
 		WHEN l.overdue AND w.failing IS NOT NULL THEN 'starved'
 		WHEN l.overdue OR l.beyond IS NOT NULL OR u.is_late OR t.table_id = 0 THEN 'overdue'
-		WHEN d.message IS NOT NULL THEN 'embedded' END AS alert,
+		ELSE d.alert END AS alert,
 	l.outage_since
 FROM (
 	(SELECT DISTINCT ON (b.table_id) b.table_id, b.namespace, b.table_name, b.relid AS foreign_table, b.may_use,
@@ -249,8 +249,8 @@ LEFT JOIN LATERAL (
 		pg_catalog.max(g.warned_at) AS warned_at
 	FROM bifang.warning g WHERE g.table_id = t.table_id AND t.watched IS NOT NULL
 ) n ON true;
-COMMENT ON COLUMN bifang.lag.problem IS 'A conflict with an outside catalog, the danger to an embedded table, or why the table could not be examined.';
-COMMENT ON COLUMN bifang.lag.alert IS 'NULL if all is well, else stopped, starved, overdue or embedded.';
+COMMENT ON COLUMN bifang.lag.problem IS 'A conflict with an outside catalog, a violated constraint, the danger to an embedded table, or why the table could not be examined.';
+COMMENT ON COLUMN bifang.lag.alert IS 'NULL if all is well, else stopped, starved, overdue, violated or embedded.';
 
 -- Tables of engines -------------------------------------------------------------------------------
 
@@ -333,6 +333,14 @@ CREATE TABLE bifang.engine_change (
 CREATE INDEX engine_change_table_idx ON bifang.engine_change (foreign_table);
 COMMENT ON TABLE bifang.engine_change IS 'The changes of columns that foreign tables have taken over from engines, and that ALTER TABLE may repeat.';
 REVOKE ALL ON bifang.engine_change FROM PUBLIC;
+
+CREATE TABLE bifang.suspect_commit (
+	table_id bigint NOT NULL,
+	sequence_number bigint NOT NULL
+) USING heap;
+CREATE INDEX suspect_commit_table_idx ON bifang.suspect_commit (table_id);
+COMMENT ON TABLE bifang.suspect_commit IS 'The commits of engines whose rows may violate a key or a constraint.';
+REVOKE ALL ON bifang.suspect_commit FROM PUBLIC;
 
 CREATE EVENT TRIGGER bifang_on_comment ON ddl_command_end WHEN TAG IN ('COMMENT')
 	EXECUTE FUNCTION bifang.on_table_command();

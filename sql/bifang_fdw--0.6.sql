@@ -924,6 +924,14 @@ CREATE INDEX engine_change_table_idx ON bifang.engine_change (foreign_table);
 COMMENT ON TABLE bifang.engine_change IS 'The changes of columns that foreign tables have taken over from engines, and that ALTER TABLE may repeat.';
 REVOKE ALL ON bifang.engine_change FROM PUBLIC;
 
+CREATE TABLE bifang.suspect_commit (
+	table_id bigint NOT NULL,
+	sequence_number bigint NOT NULL
+) USING heap;
+CREATE INDEX suspect_commit_table_idx ON bifang.suspect_commit (table_id);
+COMMENT ON TABLE bifang.suspect_commit IS 'The commits of engines whose rows may violate a key or a constraint.';
+REVOKE ALL ON bifang.suspect_commit FROM PUBLIC;
+
 -- Views -------------------------------------------------------------------------------------------
 -- A role sees the tables that it could read: those with a foreign table that it may SELECT from, and
 -- all tables of a catalog whose server it has USAGE on. Jobs and ledgers of dropped tables go with
@@ -1894,10 +1902,10 @@ CREATE FUNCTION bifang.lag_row("table" regclass, OUT live_rows bigint, OUT live_
 COMMENT ON FUNCTION bifang.lag_row(regclass) IS
 	'Returns the columns of lag_of and the state of the table''s maintenance. The view bifang.lag uses it.';
 
-CREATE FUNCTION bifang.lag_danger("table" regclass, OUT message text, OUT hint text) RETURNS SETOF record
+CREATE FUNCTION bifang.lag_danger("table" regclass, OUT message text, OUT hint text, OUT alert text) RETURNS SETOF record
 	LANGUAGE C VOLATILE STRICT ROWS 1 AS 'MODULE_PATHNAME', 'bifang_table_danger';
 COMMENT ON FUNCTION bifang.lag_danger(regclass) IS
-	'Returns a row if the table lies in the data directory of a cluster with a standby or a WAL archive. The view bifang.lag uses it.';
+	'Returns a row if an engine''s rows violate a constraint, or if the table lies in the data directory of a cluster with a standby or a WAL archive. The view bifang.lag uses it.';
 
 CREATE VIEW bifang.lag WITH (security_barrier) AS
 SELECT t.namespace,
@@ -1932,7 +1940,7 @@ SELECT t.namespace,
 	CASE WHEN l.worker = 'not running' OR l.problem IS NOT NULL OR l.outage_since IS NOT NULL OR w.fails OR m.error IS NOT NULL THEN 'stopped'
 		WHEN l.overdue AND w.failing IS NOT NULL THEN 'starved'
 		WHEN l.overdue OR l.beyond IS NOT NULL OR u.is_late OR t.table_id = 0 THEN 'overdue'
-		WHEN d.message IS NOT NULL THEN 'embedded' END AS alert,
+		ELSE d.alert END AS alert,
 	l.outage_since
 FROM (
 	(SELECT DISTINCT ON (b.table_id) b.table_id, b.namespace, b.table_name, b.relid AS foreign_table, b.may_use,
@@ -1990,7 +1998,7 @@ COMMENT ON COLUMN bifang.lag.topic_offsets IS 'Records that wait in the topics t
 COMMENT ON COLUMN bifang.lag.beyond IS 'The lag limit that is exceeded.';
 COMMENT ON COLUMN bifang.lag.failing IS 'Jobs that fail or are blocked, with their reasons, and the next attempt.';
 COMMENT ON COLUMN bifang.lag.retry_at IS 'Jobs that fail or are blocked, with their reasons, and the next attempt.';
-COMMENT ON COLUMN bifang.lag.problem IS 'A conflict with an outside catalog, the danger to an embedded table, or why the table could not be examined.';
+COMMENT ON COLUMN bifang.lag.problem IS 'A conflict with an outside catalog, a violated constraint, the danger to an embedded table, or why the table could not be examined.';
 COMMENT ON COLUMN bifang.lag.unpublished_rows IS 'Inserts and deletes that other engines do not see yet, and the age of the oldest.';
 COMMENT ON COLUMN bifang.lag.unpublished_age IS 'Inserts and deletes that other engines do not see yet, and the age of the oldest.';
 COMMENT ON COLUMN bifang.lag.worker IS 'running, not running, standby, or off by the option worker.';
@@ -2000,7 +2008,7 @@ COMMENT ON COLUMN bifang.lag.mirror_lag_bytes IS 'As lag_bytes and wal_bytes of 
 COMMENT ON COLUMN bifang.lag.mirror_wal_bytes IS 'As lag_bytes and wal_bytes of bifang.mirrors.';
 COMMENT ON COLUMN bifang.lag.warnings IS 'Warnings of ingests, newest first, and the time of the newest.';
 COMMENT ON COLUMN bifang.lag.warned_at IS 'Warnings of ingests, newest first, and the time of the newest.';
-COMMENT ON COLUMN bifang.lag.alert IS 'NULL if all is well, else stopped, starved, overdue or embedded.';
+COMMENT ON COLUMN bifang.lag.alert IS 'NULL if all is well, else stopped, starved, overdue, violated or embedded.';
 COMMENT ON COLUMN bifang.lag.outage_since IS 'Since when the store or outside catalog has not answered.';
 GRANT SELECT ON bifang.lag TO PUBLIC;
 

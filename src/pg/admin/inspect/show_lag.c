@@ -7,11 +7,13 @@
 
 #include "access/xlog.h"
 #include "miscadmin.h"
+#include "utils/acl.h"
 #include "utils/builtins.h"
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
 #include "pg/catalog/catalog.h"
+#include "pg/ddl/columns/violations.h"
 #include "pg/maintain/backlog.h"
 #include "pg/maintain/lag.h"
 #include "pg/scan/follow/conflicts.h"
@@ -204,9 +206,31 @@ see_danger(void *arg)
 	Seen *s = arg;
 	BifangLakeTable row;
 
-	if (bifang_options_own(s->options) &&
-		bifang_catalog_lookup(s->options, GetActiveSnapshot(), &row))
+	if (bifang_catalog_lookup(s->options, GetActiveSnapshot(), &row))
 		s->problem = bifang_embedded_danger(row.metadata_location);
+}
+
+/* The message may show values, and the rule may be another foreign table's. */
+static void
+see_violation(void *arg)
+{
+	Seen *s = arg;
+	const BifangViolation v = bifang_standing_violation(s->options);
+
+	if (v.message != NULL)
+		s->problem = !bifang_inspects_for_monitor() &&
+							 pg_class_aclcheck(v.relid, GetUserId(), ACL_SELECT) == ACLCHECK_OK
+						 ? v.message
+						 : BIFANG_HIDDEN;
+}
+
+static void
+show_alert(BifangShow *r, const char *message, const char *hint, const char *alert)
+{
+	bifang_show(r, CStringGetTextDatum(message));
+	bifang_show(r, CStringGetTextDatum(hint));
+	bifang_show(r, CStringGetTextDatum(alert));
+	bifang_show_end_row(r);
 }
 
 /* An error is left out, because show_lag reports it. */
@@ -215,12 +239,13 @@ show_danger(BifangShow *r, const BifangOptions *o)
 {
 	Seen s = {.options = o};
 
-	if (o->ns == NULL || o->table == NULL || bifang_attempt(see_danger, &s) != NULL ||
-		s.problem == NULL)
+	if (o->ns == NULL || o->table == NULL || !bifang_options_own(o))
 		return;
-	bifang_show(r, CStringGetTextDatum(s.problem));
-	bifang_show(r, CStringGetTextDatum(BIFANG_EMBEDDED_HINT));
-	bifang_show_end_row(r);
+	if (bifang_attempt_with_short_timeout(o->serverid, see_violation, &s) == NULL &&
+		s.problem != NULL)
+		show_alert(r, s.problem, "Another engine wrote the row. Update or delete it.", "violated");
+	else if (bifang_attempt(see_danger, &s) == NULL && s.problem != NULL)
+		show_alert(r, s.problem, BIFANG_EMBEDDED_HINT, "embedded");
 }
 
 Datum

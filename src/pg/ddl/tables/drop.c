@@ -24,6 +24,7 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/dropped.h"
+#include "pg/catalog/work/suspects.h"
 #include "pg/catalog/work/warnings.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/last_file.h"
@@ -161,6 +162,7 @@ bifang_forget_table(int64 table_id)
 {
 	bifang_key_forget(table_id);
 	bifang_size_forget(table_id);
+	bifang_suspects_forget(table_id);
 	(void) bifang_bad_records_delete(
 		&(BifangBadRecords){.table_id = table_id, .before = PG_INT64_MAX});
 	(void) bifang_warnings_delete(table_id, DT_NOEND);

@@ -1,0 +1,23 @@
+/*
+ * pg/catalog/work/suspects.h: rows of bifang.suspect_commit: the commits of engines whose rows may
+ * violate a constraint.
+ *
+ * A row says where to look: in the data files that were added with its sequence number or later,
+ * which includes every compaction of them. It is deleted when a check of those files passes.
+ */
+#ifndef BIFANG_PG_CATALOG_WORK_SUSPECTS_H
+#define BIFANG_PG_CATALOG_WORK_SUSPECTS_H
+
+#include "postgres.h"
+
+#include "nodes/pg_list.h"
+
+/* Returns the table's rows, and lowers *sequence to the least of their numbers. */
+extern List *bifang_suspects(int64 table_id, int64 *sequence);
+/* Adds a row, which takes the place of the earlier ones. */
+extern void bifang_suspect_store(int64 table_id, int64 sequence);
+/* Deletes those of the rows that no other transaction is deleting. It does not wait. */
+extern void bifang_suspects_delete(const List *suspects);
+extern void bifang_suspects_forget(int64 table_id);
+
+#endif
