@@ -286,6 +286,8 @@ try_commit(BifangRest *r, Commit *c)
 	}
 	bifang_foreach_oid (relid, t->foreign_tables)
 		bifang_rest_follow_columns(r, relid, base, updated.metadata);
+	if (t->foreign_tables != NIL)
+		bifang_rest_check_new_rows(r, t, store, c->metadata_path);
 	return true;
 }
 

@@ -144,6 +144,13 @@ extern void bifang_rest_lock_relations(const BifangRestTable *t, const BfIceMeta
 extern void bifang_rest_follow_columns(BifangRest *r, Oid relid, const BfIceMetadata *before,
 									   const BfIceMetadata *after);
 
+/* Checks the rows that a commit has brought onto main, after the foreign tables have followed it.
+ * Refuses the request, or raises an alert. See row_checks.c. */
+extern void bifang_rest_check_new_rows(BifangRest *r, const BifangRestTable *t, BfStore *store,
+									   const char *metadata_path);
+/* The same for a lake table that takes the place of another below these locked foreign tables. */
+extern void bifang_rest_check_all_rows(BifangRest *r, const BifangTable *t, const List *relids);
+
 /* Checks of the paths and properties that an engine sends. See locations.c. */
 typedef struct BifangRestDirectory
 {

@@ -197,6 +197,8 @@ show_successor(BifangRest *r, const BifangTable *successor, Oid relid, const For
 		bifang_bind_by_names_that_exist(relid, schema);
 		(void) bifang_rest_try(r, follow_columns, &s);
 	}
+	else
+		bifang_follow_new_comments(relid, successor->ice->metadata);
 	if (s.key != NULL && !bifang_rest_try(r, keep_key, &s))
 	{
 		const char *message =
@@ -325,6 +327,7 @@ bifang_rest_take_name(BifangRest *r, BifangName name, const BifangRestTable *ren
 		managed = rename_managed(r, managed, name, waiting);
 	bifang_foreach_oid (relid, waiting)
 		show_successor(r, &t->table, relid, former_of(formers, relid));
+	bifang_rest_check_all_rows(r, &t->table, waiting);
 	if (!OidIsValid(managed) && t->table.row.creator != NULL)
 		managed = bifang_rest_create_relation(r, &t->table.row);
 	bifang_name_give(&t->table.row, name);

@@ -1,0 +1,101 @@
+#!/usr/bin/env python3
+"""PyIceberg and DuckDB change a table's columns, and write rows that violate its rules: test/rest/run.sh columns."""
+
+import itertools
+import threading
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
+
+import psycopg2
+from check import CHANGES, Engine, Program, check_table, set_up, sql
+from read_all import check, finish
+
+SCHEMA = "catalog.load_table('public.{t}').update_schema()"
+TYPES = "__import__('pyiceberg.types').types"
+ALTER = {
+    "pyiceberg": [
+        f"{SCHEMA}.rename_column('v', 'v_old').commit()",
+        f"{SCHEMA}.add_column('v', {TYPES}.StringType()).move_first('v').commit()",
+        f"{SCHEMA}.update_column('id', {TYPES}.LongType()).delete_column('gone').commit()",
+    ],
+    "duckdb": [f"ALTER TABLE lake.public.{{t}} {action}" for action in ("RENAME v TO v_old", "ADD v text", "ALTER id TYPE bigint", "DROP gone")],
+}
+UPDATE = {
+    "pyiceberg": "catalog.load_table('public.{t}').overwrite(rows([({id}, 1)]), 'id = {id}')",
+    "duckdb": CHANGES["duckdb"]["merge"],
+}
+
+
+@contextmanager
+def inserts(table: str) -> Iterator[None]:
+    done, errors = threading.Event(), []
+
+    def insert() -> None:
+        with closing(psycopg2.connect(dbname="postgres")) as session:
+            session.autocommit = True
+            for key in itertools.takewhile(lambda _: not done.wait(0.02), itertools.count(100)):
+                try:
+                    session.cursor().execute(f"INSERT INTO {table} (id) VALUES ({key})")
+                except psycopg2.Error as error:
+                    errors.append(error)
+
+    thread = threading.Thread(target=insert)
+    thread.start()
+    try:
+        yield
+    finally:
+        done.set()
+        thread.join()
+    check(f"PostgreSQL has gone on writing {table}", errors, [])
+
+
+def columns(engine: Engine) -> None:
+    table = f"columns_{engine.name}"
+    sql(f"CREATE TABLE {table} (id int PRIMARY KEY, v int, gone int) USING bifang; ALTER TABLE {table} OWNER TO engine; INSERT INTO {table} VALUES (1, 2, 3)")
+    sql(f"COMMENT ON COLUMN {table}.v IS 'kept'")
+    with inserts(table):
+        for statement in ALTER[engine.name]:
+            check(statement.format(t=table), engine.run(statement.format(t=table)).get("error"), None)
+    check("SQL has the new columns", sql(f"UPDATE {table} SET v = 'v', id = 5e9 WHERE id = 1 RETURNING *"), [(5 * 10**9, 2, "v")])
+    check("and the comment", sql("SELECT col_description(%s::regclass, 2)", table), [("kept",)])
+    check_table(table)
+
+
+def rows(engine: Engine) -> None:
+    table = f"rows_{engine.name}"
+
+    def error(statement: str, key: int) -> str:
+        return engine.run(statement.format(t=table, id=key)).get("error", "")
+
+    def alert() -> str:
+        return sql("SELECT alert FROM bifang.lag WHERE table_name = %s", table)[0][0]
+
+    insert, delete = CHANGES[engine.name]["insert"], CHANGES[engine.name]["delete"]
+    sql(f"CREATE TABLE {table} (id int PRIMARY KEY CHECK (id > 0), v int) USING bifang WITH (check_commits); GRANT ALL ON {table} TO engine")
+    sql(f"INSERT INTO {table} VALUES (1, 0), (2, 0)")
+    with inserts(table):
+        check(f"{engine.name} is told of a duplicate key", "(id)=(1)" in error(insert, 1), True)
+        check("and of a violated check", f"{table}_id_check" in error(insert, 0), True)
+        check("valid changes pass", error(insert, 3) + error(UPDATE[engine.name], 2), "")
+    sql(f"ALTER TABLE {table} RESET (check_commits)")
+    for key in 0, 1:
+        check("without the option there is an alert", (error(insert, key), alert()), ("", "violated"))
+        check("until the engine deletes the rows", (error(delete, key), alert()), ("", None))
+    check_table(table)
+
+
+def main() -> None:
+    set_up()
+    program = Program()
+    try:
+        for name in ALTER:
+            with Engine(name) as engine:
+                columns(engine)
+                rows(engine)
+    finally:
+        program.kill()
+    finish()
+
+
+if __name__ == "__main__":
+    main()
