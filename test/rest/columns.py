@@ -2,6 +2,7 @@
 """PyIceberg and DuckDB change a table's columns, and write rows that violate its rules: test/rest/run.sh columns."""
 
 import itertools
+import json
 import threading
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
@@ -61,6 +62,15 @@ def columns(engine: Engine) -> None:
     check_table(table)
 
 
+def nested(engine: Engine) -> None:
+    sql("CREATE TABLE nested (id int) USING bifang; ALTER TABLE nested OWNER TO engine; INSERT INTO nested VALUES (1)")
+    struct = f"{TYPES}.StructType({TYPES}.NestedField(1, 'a', {TYPES}.LongType()))"
+    for column, value in (f"'s', {struct}", {"a": 1}), (f"('s', 'b'), {TYPES}.StringType()", {"a": 1, "b": "x"}):
+        check("a struct grows", engine.run(f"{SCHEMA}.add_column({column}).commit()".format(t="nested")).get("error"), None)
+        sql("UPDATE nested SET s = %s", json.dumps(value))
+        check("and SQL writes its members", engine.rows("nested"), [(1, value)])
+
+
 def rows(engine: Engine) -> None:
     table = f"rows_{engine.name}"
 
@@ -92,6 +102,8 @@ def main() -> None:
             with Engine(name) as engine:
                 columns(engine)
                 rows(engine)
+                if name == "pyiceberg":
+                    nested(engine)
     finally:
         program.kill()
     finish()

@@ -12,7 +12,6 @@
 #include "iceberg/commit/write_properties.h"
 #include "iceberg/commit/commit.h"
 
-#include "iceberg/commit/comments.h"
 #include "iceberg/commit/commit_internal.h"
 #include "iceberg/commit/identify.h"
 #include "iceberg/commit/layout_move.h"
@@ -28,7 +27,6 @@ typedef struct Evolution
 	json_t *mapping; /* of names; NULL = the table has none */
 	int32_t last_id;
 	const BfIceIdentifier *identifier; /* NULL = it stays */
-	const BfIceComments *comments;	   /* NULL = they stay */
 	/* Of a redefinition; otherwise NULL. */
 	const BfIceChangeList *list;
 	BfIceLayoutMove *move;
@@ -606,25 +604,6 @@ store_mapping(const Evolution *e, BfError *err)
 }
 
 static BfStatus
-set_text(json_t *object, const char *key, const char *text, BfError *err)
-{
-	json_object_del(object, key);
-	return text == NULL ? BF_OK : bfi_json_set(object, key, json_string(text), err);
-}
-
-static BfStatus
-set_comments(const Evolution *e, BfError *err)
-{
-	json_t *properties;
-
-	BF_NEVER(err, json_array_size(e->fields) != (size_t) e->c.table->schema->n_fields);
-	for (size_t i = 0; i < json_array_size(e->fields); i++)
-		BF_TRY(set_text(json_array_get(e->fields, i), "doc", e->comments->columns[i], err));
-	BF_TRY(bfi_json_child(e->c.root, "properties", false, &properties, err));
-	return set_text(properties, BF_ICE_COMMENT, e->comments->table, err);
-}
-
-static BfStatus
 evolve(Evolution *e, BfIceColumnChange *changes, int32_t n, const char **metadata_path,
 	   BfError *err)
 {
@@ -646,8 +625,6 @@ evolve(Evolution *e, BfIceColumnChange *changes, int32_t n, const char **metadat
 		BF_TRY(change_column(e, schema, &changes[i], err));
 	if (e->identifier != NULL)
 		BF_TRY(bf_ice_identify_schema(schema, e->identifier, err));
-	if (e->comments != NULL)
-		BF_TRY(set_comments(e, err));
 	if (e->move != NULL)
 		BF_TRY(follow_redefinition(e, schema, err));
 	BF_TRY(check_names(e, schema, err));
@@ -713,18 +690,4 @@ bf_ice_require_fields(BfArena *a, const BfIceTable *t, const int32_t *ids, int32
 	for (int32_t i = 0; i < n; i++)
 		changes[i] = (BfIceColumnChange){.kind = BF_ICE_COLUMN_REQUIRE, .id = ids[i]};
 	return bf_ice_change_columns(a, t, changes, n, metadata_path, err);
-}
-
-BfStatus
-bf_ice_set_comments(BfArena *a, const BfIceTable *t, const BfIceComments *comments,
-					const char **metadata_path, BfError *err)
-{
-	Evolution *e;
-
-	BF_NEW(a, e, 1, err);
-	bfi_commit_init(&e->c, a, t, NULL, 0);
-	e->comments = comments;
-	if (evolve(e, NULL, 0, metadata_path, err) != BF_OK)
-		return bf_error_object(err, t->metadata_path);
-	return BF_OK;
 }

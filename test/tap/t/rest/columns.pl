@@ -127,6 +127,7 @@ sub comments { my ($table) = @_; my $m = metadata($table); return join '|', map 
 app(q{CREATE TABLE c (a int, b int) USING bifang; INSERT INTO c VALUES (1, 1); SET bifang.create_on_ddl = off; COMMENT ON COLUMN c.b IS 'old'; RESET bifang.create_on_ddl;
 	COMMENT ON TABLE c IS 'table'; COMMENT ON COLUMN c.a IS 'column'; BEGIN; COMMENT ON TABLE c IS 'never'; ROLLBACK});
 is(comments('c'), 'table|column|old', 'comments reach engines');
+is(scalar @{ metadata('c')->{schemas} }, 1, 'without a schema for each');
 app(q{COMMENT ON COLUMN c.b IS NULL; ALTER TABLE c ALTER a TYPE text; CREATE TABLE alike (LIKE c INCLUDING COMMENTS) USING bifang; COMMENT ON TABLE subset IS 'its own'});
 is(comments('c'), 'table|column|', 'a comment can be removed, and outlives a new type');
 is(comments('alike') . comments('s'), '|column||||', 'LIKE brings comments, and a second foreign table does not');
