@@ -166,6 +166,11 @@ ALTER TABLE bifang.schema_mirror ADD server_name text, ADD source_server_name te
 COMMENT ON FUNCTION bifang.sync(regclass, text) IS
 	'Exchanges a table''s commits with its outside catalog. Returns the number of changes that were waiting. With discard ''conflicts'' or ''all'', it accepts the catalog''s state and gives up the conflicting or all undelivered changes. With ''later'', it rolls back the catalog''s commits that a restore of this database has lost.';
 
+-- Repairs -----------------------------------------------------------------------------------------
+
+COMMENT ON FUNCTION bifang.repair(regclass) IS
+	'Takes back commits whose files are gone, and ends damaged ledgers at their last intact entry. Returns a row for each such commit, and the lost entries.';
+
 -- Embedded warehouses -----------------------------------------------------------------------------
 
 CREATE FUNCTION bifang.move_to_warehouse("table" regclass) RETURNS integer

@@ -1428,7 +1428,7 @@ CREATE FUNCTION bifang.repair("table" regclass, OUT ledger_id bigint, OUT first_
 	OUT last_entry bigint, OUT why text) RETURNS SETOF record
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_repair';
 COMMENT ON FUNCTION bifang.repair(regclass) IS
-	'Ends damaged ledgers at their last intact entry, so that the table can be read. Returns the lost entries.';
+	'Takes back commits whose files are gone, and ends damaged ledgers at their last intact entry. Returns a row for each such commit, and the lost entries.';
 REVOKE ALL ON FUNCTION bifang.repair(regclass) FROM PUBLIC;
 
 CREATE FUNCTION bifang.adopt(force boolean DEFAULT false) RETURNS integer

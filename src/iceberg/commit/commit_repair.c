@@ -41,110 +41,177 @@ bf_ice_drop_private_branch(BfArena *a, const BfIceTable *t, const char **metadat
 	return bfi_commit_publish(&c, metadata_path, err);
 }
 
-/* ---- delete files of main ---- */
-
-typedef struct Search
-{
-	BfArena *arena;
-	BfArena *scratch; /* of one entry */
-	const BfIceTable *table;
-	BfMap paths; /* of the lost files, as the manifests have them */
-	BfIceLostDeletes *lost;
-} Search;
-
-/* The store itself is asked, because a cache may still have the file. */
-static BfStatus
-note_if_lost(Search *s, const BfIceFile *file, BfError *err)
-{
-	const size_t n = strlen(file->path);
-	BfStoreInfo info;
-	const char *path;
-	int64_t *at;
-
-	BF_TRY(bf_location_resolve(s->scratch, &s->table->location, file->path, &path, err));
-	BF_TRY(bf_store_stat(s->scratch, s->table->location.store, path, &info, err));
-	if (info.file.kind != BF_PATH_MISSING)
-		return BF_OK;
-	if (s->lost->first_path == NULL)
-		BF_TRY_PTR(s->arena, s->lost->first_path, bf_arena_strdup(s->arena, path), err);
-	BF_TRY(bfi_count_add(&s->lost->records, file->record_count > 0 ? file->record_count : 0, err));
-	return bf_map_put(&s->paths, file->path, n, bf_map_hash(&s->paths, file->path, n), 0, &at, err);
-}
-
-static BfStatus
-visit_entry(void *arg, const BfIceFile *file, BfError *err)
-{
-	Search *s = arg;
-
-	if (file->status != BF_ICE_DELETED)
-		BF_TRY(note_if_lost(s, file, err));
-	bf_arena_reset(s->scratch);
-	return BF_OK;
-}
-
-static BfStatus
-find_lost(Search *s, const BfIceSnapshot *main, BfError *err)
-{
-	const BfHost *host = bf_arena_host(s->arena);
-	const BfIceTable *t = s->table;
-	BfIceManifest *all;
-	uint64_t seed;
-	int32_t n;
-
-	BF_TRY(host->random(host, &seed, sizeof seed, err));
-	bf_map_init(&s->paths, s->arena, seed);
-	BF_TRY(bf_arena_child(s->arena, "manifest entry", BF_ICE_RECORD_BYTES_MAX, &s->scratch, err));
-	BF_TRY(bfi_snapshot_manifests(s->arena, t, main, NULL, &all, &n, err));
-	for (int32_t i = 0; i < n; i++)
-	{
-		const char *path;
-
-		if (!all[i].deletes)
-			continue;
-		BF_TRY(bf_location_resolve(s->arena, &t->location, all[i].path, &path, err));
-		BF_TRY(bf_ice_read_manifest(s->scratch, bf_ice_file(t, path, all[i].length), &all[i],
-									t->metadata, NULL, visit_entry, s, err));
-	}
-	s->lost->files = (int64_t) s->paths.n;
-	return BF_OK;
-}
+/* ---- lost files of main ---- */
 
 static BfStatus
 leaves(void *arg, const BfIceFile *file, const char *path, bool *out, BfError *err)
 {
-	const Search *s = arg;
-	const size_t n = strlen(file->path);
+	BfIceTracked *f;
 
 	(void) path;
-	(void) err;
-	*out = bf_map_find(&s->paths, file->path, n, bf_map_hash(&s->paths, file->path, n)) != NULL;
+	BF_TRY(bf_ice_history_find(arg, file->path, file->deletes.content_offset, &f, err));
+	*out = !f->is_wanted;
 	return BF_OK;
 }
 
-BfStatus
-bf_ice_drop_lost_deletes(BfArena *a, const BfIceTable *t, BfIceLostDeletes *lost,
-						 const char **metadata_path, BfError *err)
+static BfStatus
+drop_lost_manifests(BfiBranch *b, BfIceFileHistory *h, BfError *err)
 {
-	const BfIceSnapshot *main = bf_ice_ref(t->metadata, BF_ICE_BRANCH_MAIN);
-	Search s = {.arena = a, .table = t, .lost = lost};
+	int32_t n = b->n_logical_manifests;
+
+	for (int32_t i = n; i < b->n_list; i++)
+	{
+		const BfiListEntry e = b->list[i];
+		BfIceTracked *f;
+
+		BF_TRY(bf_ice_history_find(h, e.manifest.path, 0, &f, err));
+		memset(&b->list[i], 0, sizeof e);
+		if (!f->is_missing)
+			b->list[n++] = e;
+	}
+	b->n_list = n;
+	return BF_OK;
+}
+
+/* Returns true if the file's entry is taken from this older manifest. */
+static bool
+returns_from(const BfIceTakeBack *p, const BfIceTracked *f, const BfIceTracked *manifest)
+{
+	return bf_ice_file_returns(p, f) && f->manifest == manifest->manifest;
+}
+
+static bool
+has_returning_file(const BfIceTakeBack *p, const BfIceTracked *manifest)
+{
+	for (const BfIceTrackedList *l = manifest->members; l != NULL; l = l->next)
+		if (manifest->is_manifest && returns_from(p, l->file, manifest))
+			return true;
+	return false;
+}
+
+static bool
+none_goes(void *arg, const BfIceFile *file)
+{
+	(void) arg;
+	(void) file;
+	return false;
+}
+
+/* Adds the files that return from an older manifest. They keep their row ids and their data
+ * sequence numbers, so the same equality deletes apply to them. */
+static BfStatus
+add_returning(BfiCommit *c, BfIceTakeBack *p, const BfIceTracked *manifest, BfError *err)
+{
+	BfiRewrite old, next;
+
+	bfi_rewrite_begin(&old, c, c->arena, none_goes, NULL);
+	BF_TRY(bfi_rewrite_read(&old, manifest->manifest, err));
+	bfi_rewrite_begin(&next, c, c->arena, none_goes, NULL);
+	next.snapshot_id = next.manifest.added_snapshot_id = c->main_id;
+	next.manifest.sequence_number = c->sequence_number;
+	for (const BfiNewEntry *e = old.entries; e < old.entries + old.n; e++)
+	{
+		BfIceNewFile *file;
+		BfIceTracked *f;
+
+		BF_TRY(bf_ice_history_find(&p->history, e->file->path, e->file->deletes.content_offset, &f,
+								   err));
+		if (!returns_from(p, f, manifest))
+			continue;
+		BF_NEW(c->arena, file, 1, err);
+		*file = *e->file;
+		if (f->copy != NULL)
+			BF_TRY(bf_location_record(c->arena, &c->table->location, f->copy, &file->path, err));
+		BF_TRY(bfi_rewrite_add(&next, file, e->sequence_number, err));
+		next.entries[next.n - 1].has_row_ids = e->has_row_ids;
+		next.entries[next.n - 1].first_row_id = e->first_row_id;
+	}
+	return bfi_rewrite_into(&next, &c->branch.list[c->branch.n_list++], err);
+}
+
+/* Counts of files, by BfIceContent. */
+typedef struct Counts
+{
+	int64_t files[3];
+	int64_t rows[3];
+	int64_t bytes;
+} Counts;
+
+static BfStatus
+count_file(Counts *sum, const BfIceFile *f, BfError *err)
+{
+	sum->files[f->content]++;
+	BF_TRY(bfi_count_add(&sum->rows[f->content], f->record_count > 0 ? f->record_count : 0, err));
+	return bfi_count_add(&sum->bytes,
+						 f->deletes.content_size > 0 ? f->deletes.content_size : f->file_size, err);
+}
+
+static BfStatus
+put_counts(const Counts *added, const Counts *total, json_t *summary, BfError *err)
+{
+	const struct
+	{
+		const char *key;
+		int64_t count;
+	} counts[] = {{"added-data-files", added->files[BF_ICE_DATA]},
+				  {"added-records", added->rows[BF_ICE_DATA]},
+				  {"added-delete-files",
+				   added->files[BF_ICE_POSITION_DELETES] + added->files[BF_ICE_EQUALITY_DELETES]},
+				  {"added-position-deletes", added->rows[BF_ICE_POSITION_DELETES]},
+				  {"added-files-size", added->bytes},
+				  {"total-position-deletes", total->rows[BF_ICE_POSITION_DELETES]},
+				  {"total-equality-deletes", total->rows[BF_ICE_EQUALITY_DELETES]},
+				  {"total-files-size", total->bytes}};
+
+	for (size_t i = 0; i < sizeof counts / sizeof counts[0]; i++)
+		BF_TRY(bfi_commit_set_count(summary, counts[i].key, counts[i].count, err));
+	return BF_OK;
+}
+
+/* The parent's totals include the files of lost manifests, so all files are counted anew. */
+static BfStatus
+end_main(BfiCommit *c, const BfIceTakeBack *p, int32_t n_deletes, BfError *err)
+{
+	Counts added = {{0, n_deletes}, {0, c->added_positions}, c->added_delete_bytes}, total = added;
+	json_t *summary;
+
+	for (const BfIceTrackedList *l = p->history.all; l != NULL; l = l->next)
+	{
+		if (l->file->is_wanted)
+			BF_TRY(count_file(&total, &l->file->entry, err));
+		if (bf_ice_file_returns(p, l->file))
+			BF_TRY(count_file(&added, &l->file->entry, err));
+	}
+	BF_TRY(bfi_main_end(c, "overwrite", &summary, err));
+	/* With this key, readers of the history would believe that the snapshot only moves rows. */
+	(void) json_object_del(summary, BF_ICE_WRITER);
+	BF_TRY(bfi_json_set(summary, BF_ICE_REPAIR, json_string("lost files"), err));
+	return put_counts(&added, &total, summary, err);
+}
+
+BfStatus
+bf_ice_commit_take_back(BfArena *a, BfIceTakeBack *plan, const BfIceDeleting *deletes,
+						const char **metadata_path, BfError *err)
+{
+	BfIceFileHistory *h = &plan->history;
+	int32_t room = h->table->metadata->specs.n, n_deletes;
 	json_t *summary;
 	BfiCommit c;
 
-	*lost = (BfIceLostDeletes){0};
-	*metadata_path = NULL;
-	if (main != NULL)
-		BF_TRY(find_lost(&s, main, err));
-	if (lost->files == 0)
-		return BF_OK;
-	bfi_commit_init(&c, a, t, NULL, 0);
+	for (const BfIceTrackedList *l = h->all; l != NULL; l = l->next)
+		room += has_returning_file(plan, l->file);
+	bfi_commit_init(&c, a, h->table, NULL, 0);
 	BF_TRY(bfi_commit_begin(&c, err));
-	BF_TRY(bfi_branch_collect(&c.branch, 0, err));
+	c.branch.main = h->past[plan->base].snapshot;
+	BF_TRY(bfi_branch_collect(&c.branch, room, err));
 	BF_TRY(bfi_branch_add(&c.branch, NULL, 0, NULL, err));
-	BF_TRY(bfi_main_remove(&c, leaves, &s, err));
-	BF_TRY(bfi_main_end(&c, "overwrite", &summary, err));
-	/* With this key, readers of the history would believe that the snapshot only moves rows. */
-	(void) json_object_del(summary, BF_ICE_WRITER);
-	BF_TRY(bfi_json_set(summary, BF_ICE_REPAIR, json_string("lost delete files"), err));
+	BF_TRY(drop_lost_manifests(&c.branch, h, err));
+	BF_TRY(bfi_main_remove(&c, leaves, h, err));
+	for (const BfIceTrackedList *l = h->all; l != NULL; l = l->next)
+		if (has_returning_file(plan, l->file))
+			BF_TRY(add_returning(&c, plan, l->file, err));
+	BF_TRY(bfi_commit_add_deletes(&c, deletes, &n_deletes, err));
+	BF_TRY(end_main(&c, plan, n_deletes, err));
 	if (c.branch.branch_head != NULL)
 	{
 		c.sequence_number++;

@@ -4,6 +4,8 @@
 #ifndef BF_ICEBERG_COMMIT_REPAIR_H
 #define BF_ICEBERG_COMMIT_REPAIR_H
 
+#include "iceberg/commit/commit.h"
+#include "iceberg/commit/take_back.h"
 #include "iceberg/table/ledger_deletes.h"
 
 /* Commits metadata in which `d` is the set of the ledgers' deletion vectors. */
@@ -17,22 +19,13 @@ bf_ice_set_ledger_deletes(BfArena *a, const BfIceTable *t, const BfIceLedgerDele
 extern BfStatus bf_ice_drop_private_branch(BfArena *a, const BfIceTable *t,
 										   const char **metadata_path, BfError *err) BF_MUST_CHECK;
 
-/* Summary key that marks a snapshot of main which removed lost delete files. */
+/* Summary key that marks a snapshot of main which repaired lost files. */
 #define BF_ICE_REPAIR "bifang.repair"
 
-typedef struct BfIceLostDeletes
-{
-	int64_t files;
-	int64_t records; /* number of position or equality deletes in the lost files */
-	const char *first_path;
-} BfIceLostDeletes;
-
-/*
- * Takes the delete files that the store lacks out of main, by `overwrite` snapshots of both
- * branches. The rows that they deleted are in the table again. *metadata_path is NULL if no file is
- * lost.
- */
-extern BfStatus bf_ice_drop_lost_deletes(BfArena *a, const BfIceTable *t, BfIceLostDeletes *lost,
-										 const char **metadata_path, BfError *err) BF_MUST_CHECK;
+/* Commits `overwrite` snapshots of both branches, after which main has the plan's wanted files and
+ * the new delete files of `deletes`. */
+extern BfStatus
+bf_ice_commit_take_back(BfArena *a, BfIceTakeBack *plan, const BfIceDeleting *deletes,
+						const char **metadata_path, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -10,6 +10,7 @@
 #include "miscadmin.h"
 #include "utils/memutils.h"
 
+#include "base/names.h"
 #include "pg/server/encoding.h"
 #include "nodes/pg_list.h"
 
@@ -58,6 +59,20 @@ embedded_lake_is_missing(const BfError *err)
 	return strncmp(err->object, dir, n) == 0 && err->object[n] == '/' && stat(dir, &st) != 0;
 }
 
+/* True if the file is named as Iceberg's data files, delete files and manifests are: with a uuid.
+ */
+static bool
+is_file_of_snapshot(const char *path)
+{
+	static const char *const suffixes[] = {".parquet", ".avro", ".puffin", NULL};
+	const char *suffix = strrchr(path, '.');
+	int dashes = 0;
+
+	for (const char *c = bf_path_name(path); *c != '\0'; c++)
+		dashes += *c == '-';
+	return dashes >= 4 && suffix != NULL && bf_word_number(suffix, suffixes) >= 0;
+}
+
 static int
 hint(const BfError *err)
 {
@@ -77,6 +92,10 @@ hint(const BfError *err)
 	if (err->code == BF_ERR_NOTFOUND && strstr(err->text, "metadata file is missing") != NULL)
 		return errhint("A backup that is older than bifang.garbage_grace needs the warehouse's "
 					   "files of its own time. DROP TABLE works without them.");
+	if (err->code == BF_ERR_NOTFOUND && is_file_of_snapshot(err->object))
+		return errhint(
+			"If a lake table has lost this file for good, bifang.repair() takes back the "
+			"commit that added it.");
 	return 0;
 }
 

@@ -7,13 +7,11 @@
 #include "utils/snapmgr.h"
 
 #include "iceberg/commit/commit_repair.h"
-#include "iceberg/spec/shared.h"
 #include "iceberg/table/private.h"
 #include "lake/inspect/lake.h"
 #include "pg/maintain/amend.h"
 #include "pg/maintain/publish.h"
 #include "pg/scan/read/taken.h"
-#include "pg/server/encoding.h"
 #include "pg/server/error.h"
 
 static const char *
@@ -23,7 +21,8 @@ write_without_branch(void *arg, BfArena *a, const BifangTable *t)
 	BfError lost = {0};
 
 	if (!bf_ice_is_private(t->ice->metadata) ||
-		bf_inspect_head(a, t->ice, true, &lost) != BF_ERR_NOTFOUND)
+		bf_inspect_head(a, t->ice, true, &lost) != BF_ERR_NOTFOUND ||
+		bf_inspect_head(a, t->ice, false, &(BfError){0}) == BF_ERR_NOTFOUND)
 		return NULL;
 	BIFANG_CALL(bf_inspect_head, a, t->ice, false);
 	BIFANG_CALL(bf_ice_drop_private_branch, a, t->ice, &path);
@@ -81,33 +80,10 @@ write_vectors(void *arg, BfArena *a, const BifangTable *t)
 	return path;
 }
 
-/* The main branch of an outside catalog's table is not ours to repair. */
-static const char *
-write_without_lost_deletes(void *arg, BfArena *a, const BifangTable *t)
-{
-	BfIceLostDeletes lost;
-	const char *path = NULL;
-
-	if (!bf_ice_is_local_copy(t->ice->metadata))
-		BIFANG_CALL(bf_ice_drop_lost_deletes, a, t->ice, &lost, &path);
-	if (path == NULL)
-		return NULL;
-	ereport(WARNING,
-			(errcode(ERRCODE_DATA_CORRUPTED),
-			 errmsg("lost delete files that are removed from lake table %s.%s: " INT64_FORMAT,
-					t->row.ns, t->row.name, (int64) lost.files),
-			 errdetail("The rows of their " INT64_FORMAT " deletes are in the table again. The "
-					   "first file is \"%s\".",
-					   (int64) lost.records, bifang_shown(lost.first_path)),
-			 errhint("Delete those rows again. Some may be old versions of updated rows.")));
-	return path;
-}
-
 void
 bifang_repair_private_files(Oid relid)
 {
 	(void) bifang_amend(relid, &(BifangAmendment){write_without_branch, NULL, NULL});
 	(void) bifang_amend(relid, &(BifangAmendment){write_vectors, NULL, NULL});
-	(void) bifang_amend(relid, &(BifangAmendment){write_without_lost_deletes, NULL, NULL});
 	CommandCounterIncrement();
 }

@@ -30,6 +30,7 @@
 #include "pg/catalog/key/entries.h"
 #include "pg/catalog/log/tail.h"
 #include "pg/maintain/lake.h"
+#include "pg/admin/recovery/lost_files.h"
 #include "pg/admin/recovery/private_files.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/server/encoding.h"
@@ -215,11 +216,17 @@ bifang_repair(PG_FUNCTION_ARGS)
 	Repair r = {.job = {.kind = "repair", .started_at = GetCurrentTimestamp(), .snapshot_id = -1}};
 	Snapshot snap;
 	List *ledgers;
+	BifangLostFiles lost;
 
 	InitMaterializedSRF(fcinfo, 0);
 	r.rsinfo = (ReturnSetInfo *) fcinfo->resultinfo;
 	(void) bifang_table_begin_work(relid, "bifang.repair()");
 	bifang_repair_private_files(relid);
+	lost = bifang_repair_lost_files(relid);
+	bifang_foreach (const char, why, lost.sentences)
+		tuplestore_putvalues(r.rsinfo->setResult, r.rsinfo->setDesc,
+							 (Datum[]){0, 0, 0, CStringGetTextDatum(why)},
+							 (bool[]){true, true, true, false});
 	snap = RegisterSnapshot(bifang_work_snapshot());
 	bifang_table_open(relid, snap, CurrentMemoryContext, &r.t);
 	r.plan =
@@ -238,5 +245,6 @@ bifang_repair(PG_FUNCTION_ARGS)
 		bifang_table_log_job(&r.t, &r.job);
 		CommandCounterIncrement();
 	}
+	bifang_repair_key(&r.t, &lost);
 	return (Datum) 0;
 }

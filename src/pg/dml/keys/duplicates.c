@@ -21,11 +21,19 @@ typedef struct Search
 	BifangRowDeleter deleter;
 	MemoryContext key_cxt;
 	int64 n_deleted;
+	int64 undone; /* after a repair, the sequence number of the commit that it took back; else 0 */
 } Search;
 
+/* Can the rows of this data file, or with -1 those of the log, replace other rows of their keys? */
 static bool
-is_undelivered(const BifangKeyIndex *x, int32 file)
+is_recent(const Search *s, int32 file)
 {
+	const BifangKeyIndex *x = s->index;
+
+	if (file < 0)
+		return true;
+	if (s->undone > 0)
+		return x->lake->plan->files[file].sequence_number >= s->undone;
 	return bf_file_is_undelivered(x->lake->table->metadata, &x->lake->plan->files[file]);
 }
 
@@ -78,8 +86,7 @@ keep_newest(Search *s, const List *places)
 		if (p->fate != BIFANG_ROW_THERE || p->source.key == BIFANG_KEY_UNPLACED)
 			continue;
 		rows = lappend(rows, p);
-		if ((p->file < 0 || is_undelivered(s->index, p->file)) &&
-			(kept == NULL || is_newer(s->index, p, kept)))
+		if (is_recent(s, p->file) && (kept == NULL || is_newer(s->index, p, kept)))
 			kept = p;
 	}
 	bifang_foreach (const BifangKeyPlace, p, kept != NULL ? rows : NIL)
@@ -87,6 +94,8 @@ keep_newest(Search *s, const List *places)
 		BifangTaker taker;
 
 		if (p->source.key == kept->source.key && p->row == kept->row)
+			continue;
+		if (s->undone > 0 && is_recent(s, p->file))
 			continue;
 		bifang_deleter_open(&s->deleter);
 		if (bifang_deleter_try(&s->deleter, p->source, p->row, -1, s->index->snap, &taker))
@@ -114,9 +123,10 @@ visit_key(void *arg, const BfPkKey *key, int64 ledger_id, int64 row)
 }
 
 int64
-bifang_keys_delete_duplicates(const BifangOptions *o, int64 table_id)
+bifang_keys_delete_superseded(const BifangOptions *o, int64 table_id, int64 undone)
 {
-	Search s = {.deleter = {.like.table_id = table_id, .cxt = CurrentMemoryContext}};
+	Search s = {.deleter = {.like.table_id = table_id, .cxt = CurrentMemoryContext},
+				.undone = undone};
 	BifangKey key;
 
 	if (!bifang_key_find(table_id, SnapshotSelf, &key))
@@ -131,7 +141,7 @@ bifang_keys_delete_duplicates(const BifangOptions *o, int64 table_id)
 	bifang_key_index_begin(s.index, true);
 	bifang_keys_visit_log(s.index, visit_key, &s);
 	for (int32 i = 0; i < s.index->lake->plan->n_files; i++)
-		if (is_undelivered(s.index, i))
+		if (is_recent(&s, i))
 			bifang_keys_visit_file(s.index, i, visit_key, &s);
 	bifang_key_index_end(s.index);
 	bifang_deleter_end(&s.deleter);
@@ -139,4 +149,10 @@ bifang_keys_delete_duplicates(const BifangOptions *o, int64 table_id)
 	bifang_turn_end_look(table_id, s.deleter.deleted != NULL);
 	CommandCounterIncrement();
 	return s.n_deleted;
+}
+
+int64
+bifang_keys_delete_duplicates(const BifangOptions *o, int64 table_id)
+{
+	return bifang_keys_delete_superseded(o, table_id, 0);
 }

@@ -74,6 +74,11 @@ extern int64 bifang_keys_missing_entries(BifangKeyIndex *x);
  * the newest such row stays. Returns the number of deleted rows. See duplicates.c.
  */
 extern int64 bifang_keys_delete_duplicates(const BifangOptions *o, int64 table_id);
+/*
+ * The same after a repair has taken back the commit with the sequence number `undone`. It deletes
+ * the rows from before that commit whose keys were written again since.
+ */
+extern int64 bifang_keys_delete_superseded(const BifangOptions *o, int64 table_id, int64 undone);
 
 /* Deletes the row that has the slot's key. False: there is none. See unique.c. */
 extern bool bifang_keys_delete(BifangKeyGuard *guard, TupleTableSlot *slot);
