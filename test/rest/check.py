@@ -6,6 +6,8 @@ Each engine takes these steps, and those of beside.py:
     reads      after each commit in PostgreSQL, the engine's next query equals a heap twin
     tokens     it outlives its token
     documents  it reads jsonb as strings from files with member columns, and queries on members give the same after its compaction
+    protocol   views, added files and tables without columns (protocol.py)
+    repairs    bifang.repair takes back its commits that have lost files (lost_files.py)
     writes     its changes and its maintenance work on a default table, and PostgreSQL imports the tables that it creates
     crashes    a commit outlives the program, and then the same changes run beside upserts, while the server and the program are killed
 """
@@ -27,6 +29,8 @@ from pathlib import Path
 from typing import Any
 from unittest.mock import patch
 
+import lost_files
+import protocol
 import psycopg2
 import read_all
 from read_all import check, counts, finish
@@ -34,7 +38,7 @@ from read_all import check, counts, finish
 HERE = Path(__file__).parent
 PEERS, WORK, LOGS = (Path(os.environ[name]) for name in ("PEERS", "WORK", "LOGS"))
 COMMITS, KILLS = int(os.environ.get("REST_COMMITS", "200")), int(os.environ.get("REST_KILLS", "8"))
-STEPS = os.environ.get("STEPS", "reads documents writes orders beside crashes tokens").split()
+STEPS = os.environ.get("STEPS", "reads documents protocol repairs writes orders beside crashes tokens").split()
 PATIENCE_SECONDS = 300
 TOKEN_SECONDS = 15
 JAVA = ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "--add-opens=java.base/java.util=ALL-UNNAMED", "--add-opens=java.base/java.lang=ALL-UNNAMED"]
@@ -558,6 +562,10 @@ def run_part(name: str, program: Program) -> None:
                 slow_join(engine)
             if "documents" in STEPS:
                 documents(engine)
+            if "protocol" in STEPS:
+                protocol.run(engine)
+            if "repairs" in STEPS:
+                lost_files.run(engine)
             if "writes" in STEPS and name in CHANGES:
                 writes(engine)
             if "orders" in STEPS and name in ("pyiceberg", "duckdb"):

@@ -8,7 +8,8 @@
 #   REST_STATEMENTS                 how many statements each engine runs beside PostgreSQL's writes (50)
 #   REST_LOADS                      how many flushes for loads PyIceberg reads incrementally (160)
 #   REST_KILLS                      how often the server or the program is killed under each writing engine (8)
-#   STEPS                           only these steps of an engine: reads documents writes orders beside crashes tokens
+#   REST_LOSSES                     which files of a commit are lost before a repair: all data deletes manifests list
+#   STEPS                           only these steps of an engine: reads documents protocol repairs writes orders beside crashes tokens
 #   PEERS                           where the engines are installed (build/peers)
 # It needs Java, Maven, Python and, for Trino, micromamba. What cannot be had is skipped, loudly and counted.
 # shellcheck source=test/lib.sh
@@ -18,7 +19,7 @@
 
 [ -x "$PGBIN/bifang_rest" ] || skip "bifang_rest is not built"
 if [ "$*" = quick ]; then
-	export REST_COMMITS=${REST_COMMITS:-20} REST_KILLS=${REST_KILLS:-2} REST_STATEMENTS=${REST_STATEMENTS:-20}
+	export REST_LOSSES=${REST_LOSSES:-all} REST_COMMITS=${REST_COMMITS:-20} REST_KILLS=${REST_KILLS:-2} REST_STATEMENTS=${REST_STATEMENTS:-20}
 	set -- kit pyiceberg duckdb clickhouse history
 fi
 [ $# -gt 0 ] || set -- kit pyiceberg duckdb clickhouse history spark trino flink keys
