@@ -373,6 +373,14 @@ find_safe_commit(BfIceFileHistory *h, int32_t age, const BfIceTracked *file, Com
 	return *found ? check_old_files(h, c, found, err) : BF_OK;
 }
 
+/* The age of the commit to take back for a lost file. Deletes whose data file has left the table
+ * are no reason for that. */
+static int32_t
+culprit_of(const BfIceFileHistory *h, const BfIceTracked *lost)
+{
+	return lost->target != NULL && !lost->target->is_wanted ? BF_ICE_NO_AGE : added_at(h, lost);
+}
+
 /* Takes back the lost file's commit, or else the newest compaction that is in the way of that. */
 static BfStatus
 repair_one(BfIceTakeBack *p, BfIceTracked *lost, BfError *err)
@@ -382,7 +390,7 @@ repair_one(BfIceTakeBack *p, BfIceTracked *lost, BfError *err)
 	Commit c, later;
 	bool found;
 
-	BF_TRY(find_safe_commit(h, added_at(h, lost), lost, &c, &found, err));
+	BF_TRY(find_safe_commit(h, culprit_of(h, lost), lost, &c, &found, err));
 	if (!found)
 	{
 		drop_file(lost);
@@ -414,7 +422,7 @@ find_newest_loss(BfIceFileHistory *h, BfIceTracked **out, BfError *err)
 		if (!f->is_wanted)
 			continue;
 		BF_TRY(bf_ice_history_check(h, f, err));
-		if (f->is_missing && (*out == NULL || added_at(h, f) < added_at(h, *out)))
+		if (f->is_missing && (*out == NULL || culprit_of(h, f) < culprit_of(h, *out)))
 			*out = f;
 	}
 	return BF_OK;

@@ -77,7 +77,7 @@ for my $version (2, 3)
 {
 	my $t = "updated_$version";
 
-	create($t, q{primary_key 'id'}, $version);
+	create($t, q{primary_key 'id'} . ($version == 2 ? q{, logical_files 'branch'} : q{}), $version);
 	@files = files_of($t, "UPDATE $t SET v = 7 WHERE id <= 10", 'other');
 	flushed($t, "DELETE FROM $t WHERE id = 100; UPDATE $t SET v = 1 WHERE id = 5");
 	unlink @files;
@@ -95,11 +95,11 @@ is(rows('compacted'), '198|19800|0', 'in one partition, and deleted rows stay de
 goes_on('compacted');
 
 create(rewritten => q{partition_by 'truncate(150, id)'}, 2);
-@files = files_of(rewritten => 'UPDATE rewritten SET id = 1000 WHERE id <= 100', 'other');
-is(sql(q{SELECT rewritten > 0 FROM bifang.optimize('rewritten')}), 't', "a compaction applies an update's deletes");
+@files = files_of(rewritten => 'DELETE FROM rewritten WHERE id <= 100 OR id = 199', 'other');
+is(sql(q{SELECT rewritten > 0 FROM bifang.optimize('rewritten', rewrite => 'due')}), 't', "a compaction applies some of a commit's deletes");
 unlink grep { /parquet/x } @files;
 repair('rewritten');
-is(rows('rewritten'), '199|19900|0', 'it is taken back with the update');
+is(rows('rewritten'), '199|19900|0', 'it is taken back with that commit');
 
 sql(q{CREATE FOREIGN TABLE only_commit (id int, v int) SERVER lake});
 unlink files_of(only_commit => q{CREATE FOREIGN TABLE only_commit (id int, v int) SERVER served OPTIONS (namespace 'public'); INSERT INTO only_commit VALUES (1, 1)}, 'other');
