@@ -53,6 +53,11 @@ $gate->quit;
 await_following($node, $node);
 is(loaded_rows('big'), 20_000, 'the mirror has the complete copy');
 
+my @narrower = ({ action => 'add-schema', schema => { type => 'struct', fields => [{ id => 1, name => 'id', type => 'int', required => \0 }] } },
+	{ action => 'set-current-schema', 'schema-id' => -1 });
+like($rest->request(POST => '/v1/lake/namespaces/copy/tables/big', login => 'engine:secret', body => { requirements => [], updates => \@narrower })->{body},
+	qr/columns\ of\ mirror/x, "an engine cannot change a mirror's columns");
+
 sql('CREATE TABLE shop.next AS SELECT * FROM shop.big LIMIT 3');
 await_following($node, $node);
 sql('BEGIN; ALTER TABLE shop.big RENAME TO old; ALTER TABLE shop.next RENAME TO big; COMMIT');
