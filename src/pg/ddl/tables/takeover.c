@@ -50,17 +50,22 @@ PG_FUNCTION_INFO_V1(bifang_on_declaration);
 /* An automatic table that a running statement has dropped, and is about to declare again. */
 typedef struct Replaced
 {
-	Oid relid;
 	BifangName name;
 	const char *grants;
 	Oid owner;
 } Replaced;
 
-static List *replaced; /* Replaced *, in the transaction's memory */
+static MemoryContext replaced_memory;
+static List *replaced; /* Replaced * */
 
+/* A statement that has failed leaves its tables in the list. */
 static void
-forget_replaced(void *arg)
+forget_replaced(void)
 {
+	if (replaced_memory == NULL)
+		replaced_memory =
+			AllocSetContextCreate(TopMemoryContext, "bifang replaced tables", ALLOCSET_SMALL_SIZES);
+	MemoryContextReset(replaced_memory);
 	replaced = NIL;
 }
 
@@ -74,28 +79,30 @@ replace_table(Oid relid)
 	if (!bifang_automatic_is_unused(relid))
 		return false;
 	grants = bifang_grants_of(relid);
-	old = MemoryContextSwitchTo(TopTransactionContext);
-	MemoryContextRegisterResetCallback(TopTransactionContext,
-									   BIFANG_NEW(MemoryContextCallback, forget_replaced));
-	replaced = lappend(replaced, BIFANG_NEW(Replaced, relid, bifang_name_of_relation(relid),
+	old = MemoryContextSwitchTo(replaced_memory);
+	replaced = lappend(replaced, BIFANG_NEW(Replaced, bifang_name_of_relation(relid),
 											pstrdup(grants), bifang_relation_owner(relid)));
 	MemoryContextSwitchTo(old);
 	bifang_automatic_discard(relid);
 	return true;
 }
 
-/* A table that a failed statement has noted is there again, with its old OID. */
+/* GRANT can fire a trigger that declares tables too, so the list is detached first. */
 static void
 pass_on_rights(bool keeps_owner)
 {
 	const List *all = replaced;
 
+	if (all == NIL)
+		return;
+	MemoryContextSetParent(replaced_memory, CurrentMemoryContext);
+	replaced_memory = NULL;
 	replaced = NIL;
 	bifang_foreach (const Replaced, table, all)
 	{
 		const Oid relid = bifang_relation_named(table->name);
 
-		if (!OidIsValid(relid) || relid == table->relid)
+		if (!OidIsValid(relid))
 			continue;
 		bifang_grants_give(relid, table->grants);
 		if (keeps_owner)
@@ -119,7 +126,10 @@ static void
 begin_create_table(const CreateForeignTableStmt *create)
 {
 	const RangeVar *name = create->base.relation;
-	const Oid schema = RangeVarGetCreationNamespace(name);
+	const List *path = name->schemaname != NULL
+						   ? list_make1_oid(get_namespace_oid(name->schemaname, true))
+						   : fetch_search_path(false);
+	const Oid schema = path != NIL ? linitial_oid(path) : InvalidOid;
 	const Oid relid = get_relname_relid(name->relname, schema);
 	const Oid serverid = get_foreign_server_oid(create->servername, true);
 	BifangOptions o = {.ns = get_namespace_name(schema), .table = name->relname};
@@ -186,7 +196,9 @@ begin_import(ImportForeignSchemaStmt *import)
  * automatic tables. A new owner could drop those.
  */
 static const char automatic_schema_sql[] =
-	"SELECT catalog_name" OF_SCHEMA " AND NOT EXISTS (SELECT FROM pg_depend WHERE refclassid = "
+	"SELECT catalog_name" OF_SCHEMA
+	" AND namespace = (SELECT nspname::text FROM pg_namespace WHERE oid = $1::oid) AND NOT EXISTS "
+	"(SELECT FROM pg_depend WHERE refclassid = "
 	"'pg_namespace'::regclass AND refobjid = $1::oid AND deptype = 'n' AND (classid, objid) NOT IN "
 	"(SELECT 'pg_class'::regclass, ftrelid FROM pg_foreign_table "
 	"WHERE 'automatic=true' = ANY (ftoptions)))";
@@ -244,8 +256,12 @@ bifang_on_declaration(PG_FUNCTION_ARGS)
 	if (IsBinaryUpgrade)
 		PG_RETURN_NULL();
 	if (strcmp(trigger->event, "ddl_command_end") == 0)
+	{
 		pass_on_rights(IsA(trigger->parsetree, ImportForeignSchemaStmt) && superuser());
-	else if (IsA(trigger->parsetree, CreateSchemaStmt))
+		PG_RETURN_NULL();
+	}
+	forget_replaced();
+	if (IsA(trigger->parsetree, CreateSchemaStmt))
 		begin_create_schema((CreateSchemaStmt *) trigger->parsetree);
 	else if (IsA(trigger->parsetree, ImportForeignSchemaStmt))
 		begin_import((ImportForeignSchemaStmt *) trigger->parsetree);
