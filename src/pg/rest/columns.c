@@ -10,6 +10,7 @@
 
 #include "iceberg/serve/validate.h"
 #include "pg/ddl/columns/follow.h"
+#include "pg/rest/sql_objects.h"
 #include "pg/server/lists.h"
 #include "pg/table/unpublished.h"
 
@@ -62,4 +63,6 @@ bifang_rest_follow_columns(BifangRest *r, Oid relid, const BfIceMetadata *before
 	error_context_stack = &context;
 	bifang_follow_columns(relid, before, after);
 	error_context_stack = context.previous;
+	if (before != NULL)
+		bifang_rest_follow_identifier(r, relid, before, after);
 }

@@ -53,6 +53,7 @@ create_staged(BifangRest *r, Commit *c)
 	c->metadata_path = bifang_rest_add_table(r, c->name, updated.metadata).metadata_location;
 }
 
+/* An automatic table alone does not count, because an engine gets one without asking for it. */
 static bool
 is_written_here(const BifangRestTable *t, const BfIceMetadata *m)
 {
@@ -197,7 +198,7 @@ apply_request(BifangRest *r, const BifangRestTable *t, const BfIceMetadata *base
 	c->rebase = NULL;
 	c->conflict = err;
 	bf_error_clear(&err);
-	if (status == BF_ERR_CONFLICT && is_written_here(t, base) &&
+	if (status == BF_ERR_CONFLICT && (t->foreign_tables != NIL || is_written_here(t, base)) &&
 		bf_ice_rebase_new(r->arena, t->table.ice, base, c->request, &updated, &c->rebase, &err) ==
 			BF_OK)
 		status = BF_OK;
@@ -277,7 +278,7 @@ try_commit(BifangRest *r, Commit *c)
 		c->metadata = updated.metadata = rebased(r, t, store, base, c);
 	c->metadata_path = move_pointer(r, row, store, updated.metadata);
 	bifang_rest_unarchive(row->id, restored);
-	if (t->foreign_tables != NIL)
+	if (t->foreign_tables != NIL && is_written_here(t, base))
 	{
 		const BfIceTable *after = bifang_lake_table(CurrentMemoryContext, store, c->metadata_path);
 

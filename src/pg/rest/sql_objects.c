@@ -7,14 +7,21 @@
 #include "catalog/namespace.h"
 #include "foreign/foreign.h"
 #include "miscadmin.h"
+#include "storage/lmgr.h"
+#include "utils/acl.h"
 #include "utils/fmgrprotos.h"
 
+#include "pg/catalog/key/key.h"
 #include "pg/catalog/rows/release.h"
+#include "pg/catalog/work/warnings.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/ddl/tables/automatic.h"
+#include "pg/ddl/tables/key_name.h"
 #include "pg/ddl/tables/names.h"
+#include "pg/ddl/tables/primary_key.h"
 #include "pg/server/attempt.h"
 #include "pg/server/sql.h"
+#include "pg/server/version.h"
 
 static bool
 is_transient(int sqlstate)
@@ -163,4 +170,63 @@ bifang_rest_drop_relation(BifangRest *r, Oid relid)
 	if (bifang_dependents_of(relid) == NULL)
 		(void) bifang_rest_try(r, run_statement,
 							   psprintf("DROP TABLE %s", bifang_qualified_name(relid)));
+}
+
+/* Keys ----------------------------------------------------------------------------------------- */
+
+#define LOST_KEY_HINT "Give the table another key with bifang.set_primary_key()."
+
+typedef struct NewKey
+{
+	Oid relid;
+	const BfSchema *schema;
+	const char *columns;
+	BifangLakeTable row;
+} NewKey;
+
+static void
+enforce_key(void *arg)
+{
+	const NewKey *key = arg;
+
+	bifang_primary_key_enforce(key->relid, &key->row, key->schema, key->columns);
+}
+
+void
+bifang_rest_set_key(BifangRest *r, Oid relid, const BfSchema *schema, const char *columns)
+{
+	NewKey key = {relid, schema, columns};
+	const char *lost, *message;
+	BifangOptions o;
+
+	if (!bifang_find_bound(relid, &o, &key.row))
+		return;
+	lost = o.primary_key != NULL ? o.primary_key : columns;
+	if (lost == NULL || (columns != NULL && bifang_rest_try(r, enforce_key, &key)))
+		return;
+	bifang_set_table_option(relid, "primary_key", NULL);
+	message = psprintf("table %s has lost its primary key (%s) through an engine's change",
+					   bifang_qualified_name(relid), lost);
+	bifang_warning_store(key.row.id, message, LOST_KEY_HINT);
+	ereport(WARNING, (errmsg("%s", message), errhint(LOST_KEY_HINT)));
+}
+
+/* A key that ALTER TABLE has declared is not the engine's, and stays. */
+void
+bifang_rest_follow_identifier(BifangRest *r, Oid relid, const BfIceMetadata *before,
+							  const BfIceMetadata *after)
+{
+	const BfIceIdentifier old = bf_ice_identifier(before), now = bf_ice_identifier(after);
+	const BfSchema *schema = bf_ice_current_schema(after);
+	BifangLakeTable row;
+	BifangOptions o;
+
+	if (bf_ice_identifier_equal(&old, &now) || !bifang_is_automatic(relid) ||
+		!bifang_owns_relation(relid, GetUserId()) || bifang_key_names(relid) != NIL ||
+		!bifang_find_bound(relid, &o, &row))
+		return;
+	LockRelationOid(relid, ShareRowExclusiveLock);
+	(void) bifang_lock_table(row.id, BIFANG_TABLE_DROP);
+	bifang_key_forget(row.id);
+	bifang_rest_set_key(r, relid, schema, bifang_key_text(&now, schema));
 }

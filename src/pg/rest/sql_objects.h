@@ -34,4 +34,14 @@ extern bool bifang_rest_rename_relation(BifangRest *r, Oid relid, BifangName to)
 /* Drops a managed table, unless a view or another object uses it. */
 extern void bifang_rest_drop_relation(BifangRest *r, Oid relid);
 
+/*
+ * Makes PostgreSQL enforce these columns as the key of a foreign table. If `columns` is NULL or
+ * cannot be a key, the table has none afterwards. The loss of a key is a warning in bifang.lag.
+ */
+extern void
+bifang_rest_set_key(BifangRest *r, Oid relid, const BfSchema *schema, const char *columns);
+/* Lets the key of an automatic table follow a commit that has changed the identifier fields. */
+extern void bifang_rest_follow_identifier(BifangRest *r, Oid relid, const BfIceMetadata *before,
+										  const BfIceMetadata *after);
+
 #endif

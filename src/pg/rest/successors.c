@@ -8,20 +8,17 @@
 #include "utils/json.h"
 #include "utils/lsyscache.h"
 
+#include "pg/catalog/key/key.h"
 #include "pg/catalog/rows/release.h"
-#include "pg/catalog/work/warnings.h"
 #include "pg/convert/typemap.h"
 #include "pg/ddl/columns/follow.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/ddl/tables/automatic.h"
 #include "pg/ddl/tables/lifecycle.h"
 #include "pg/ddl/tables/names.h"
-#include "pg/ddl/tables/primary_key.h"
 #include "pg/rest/sql_objects.h"
 #include "pg/server/encoding.h"
-#include "pg/server/host.h"
 #include "pg/server/lists.h"
-#include "pg/server/sql.h"
 
 /* A row of bifang.former_name: a foreign table as it was when its lake table lost a name. */
 typedef struct Former
@@ -134,16 +131,18 @@ bifang_rest_leave_name(BifangRest *r, const BifangRestTable *t, BifangName to)
 	(void) take_formers(r, (BifangName){t->table.row.ns, t->table.row.name});
 	bifang_foreach_oid (relid, t->foreign_tables)
 	{
+		/* An automatic table hides no column on purpose, so the next successor completes it. */
+		const bool fits = schema != NULL && (!bifang_is_automatic(relid) ||
+											 bifang_hidden_column(relid, schema) == NULL);
 		const Former f = {.relid = relid,
 						  .sql_name = bifang_name_of_relation(relid),
 						  .bound_to = to,
-						  .fields =
-							  schema != NULL ? fields_text(schema->fields, schema->n_fields) : "",
+						  .fields = fits ? fields_text(schema->fields, schema->n_fields) : "",
 						  .dependents = bifang_dependents_of(relid),
 						  .grants = bifang_owns_lake_table(relid) ? bifang_grants_of(relid) : NULL};
 
 		insert_former(&t->table.row, &f);
-		if (schema != NULL)
+		if (fits)
 			bifang_follow_keep_subset(relid, schema);
 	}
 }
@@ -155,7 +154,6 @@ typedef struct Succession
 	BifangRest *request;
 	const BifangTable *successor;
 	Oid relid;
-	const char *key; /* the foreign table's option primary_key, or NULL */
 } Succession;
 
 static void
@@ -166,15 +164,15 @@ follow_columns(void *arg)
 	bifang_rest_follow_columns(s->request, s->relid, NULL, s->successor->ice->metadata);
 }
 
-static void
-keep_key(void *arg)
+/* An automatic table takes the successor's identifier fields as its key, if there are any. */
+static const char *
+wanted_key(Oid relid, const BfIceTable *successor)
 {
-	const Succession *s = arg;
+	const BfIceIdentifier is = bf_ice_identifier(successor->metadata);
+	const char *own = bifang_is_automatic(relid) ? bifang_key_text(&is, successor->schema) : NULL;
 
-	bifang_primary_key_enforce(s->relid, s->successor, s->key);
+	return own != NULL ? own : bifang_table_option(relid, "primary_key");
 }
-
-#define LOST_KEY_HINT "Give the table another key with bifang.set_primary_key()."
 
 /*
  * Fits a foreign table to the successor that it is bound to. `f` may be NULL. If the role may not
@@ -187,11 +185,12 @@ show_successor(BifangRest *r, const BifangTable *successor, Oid relid, const For
 	const bool differs =
 		f == NULL || strcmp(f->fields, fields_text(schema->fields, schema->n_fields)) != 0;
 	Succession s = {r, successor, relid};
+	const char *key;
 
 	LockRelationOid(relid, differs ? AccessExclusiveLock : AccessShareLock);
 	if (!bifang_table_is_ours(relid))
 		return;
-	s.key = bifang_table_option(relid, "primary_key");
+	key = wanted_key(relid, successor->ice);
 	if (differs)
 	{
 		bifang_bind_by_names_that_exist(relid, schema);
@@ -199,16 +198,7 @@ show_successor(BifangRest *r, const BifangTable *successor, Oid relid, const For
 	}
 	else
 		bifang_follow_new_comments(relid, successor->ice->metadata);
-	if (s.key != NULL && !bifang_rest_try(r, keep_key, &s))
-	{
-		const char *message =
-			psprintf("table %s has lost its primary key (%s), because an engine replaced it",
-					 bifang_qualified_name(relid), s.key);
-
-		bifang_set_table_option(relid, "primary_key", NULL);
-		bifang_warning_store(successor->row.id, message, LOST_KEY_HINT);
-		ereport(WARNING, (errmsg("%s", message), errhint(LOST_KEY_HINT)));
-	}
+	bifang_rest_set_key(r, relid, schema, key);
 }
 
 /* Returning from a renamed table --------------------------------------------------------------- */

@@ -23,6 +23,7 @@
 #include "pg/ddl/columns/noted.h"
 #include "pg/ddl/columns/repeated.h"
 #include "pg/ddl/options/table_options.h"
+#include "pg/ddl/tables/automatic.h"
 #include "pg/ddl/tables/comments.h"
 #include "pg/ddl/tables/key_name.h"
 #include "pg/ddl/tables/layout.h"
@@ -222,12 +223,13 @@ record(const Column *c, char kind, const char *new_name)
 													NameStr(c->att->attname), new_name});
 }
 
-/* As in SQL, only a key that a statement has declared goes with its column. */
+/* As in SQL, only a key that a statement has declared goes with its column. The key of an engine's
+ * table counts as declared. */
 static void
 drop_key(const Following *f, const Column *c)
 {
 	List *tables = bifang_bound_tables(&f->row);
-	bool may_drop = f->before == NULL;
+	bool may_drop = f->before == NULL || f->row.creator != NULL;
 
 	bifang_foreach_oid (relid, tables)
 		may_drop |= bifang_key_names(relid) != NIL && bifang_may_alter(relid);
@@ -380,6 +382,9 @@ follow_not_null(const Column *c)
 
 	if (c->field->required == att->attnotnull ||
 		(c->old != NULL && c->old->required == c->field->required))
+		return;
+	/* As at its creation, an automatic table gets a new column without NOT NULL, and no scan. */
+	if (c->field->required && c->old == NULL && bifang_is_automatic(att->attrelid))
 		return;
 	if (c->field->required)
 		set_not_null(att);

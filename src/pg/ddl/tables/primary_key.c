@@ -154,15 +154,16 @@ bifang_primary_key_bind(const BifangOptions *o, const BifangLakeTable *row)
 }
 
 void
-bifang_primary_key_enforce(Oid relid, const BifangTable *t, const char *columns)
+bifang_primary_key_enforce(Oid relid, const BifangLakeTable *row, const BfSchema *schema,
+						   const char *columns)
 {
-	BifangKey key = {.is = fields_named(t->ice->schema, columns)};
+	BifangKey key = {.is = fields_named(schema, columns)};
 
-	(void) check_columns(relid, t->ice->schema, &key.is, false);
-	if (!bifang_key_resolve(&key, t->ice->schema))
-		bifang_key_refuse_lost(t->row.ns, t->row.name);
-	(void) bifang_lock_table(t->row.id, BIFANG_TABLE_DROP);
-	bifang_key_declare(t->row.id, &key.is);
+	(void) check_columns(relid, schema, &key.is, false);
+	if (!bifang_key_resolve(&key, schema))
+		bifang_key_refuse_lost(row->ns, row->name);
+	(void) bifang_lock_table(row->id, BIFANG_TABLE_DROP);
+	bifang_key_declare(row->id, &key.is);
 	bifang_set_table_option(relid, "primary_key", columns);
 }
 

@@ -31,7 +31,8 @@ extern void bifang_primary_key_bind(const BifangOptions *o, const BifangLakeTabl
  * Enforces a key in PostgreSQL alone. It checks no row, and leaves the lake table's schema as its
  * engine expects it. Raises if the columns cannot be a key.
  */
-extern void bifang_primary_key_enforce(Oid relid, const BifangTable *t, const char *columns);
+extern void bifang_primary_key_enforce(Oid relid, const BifangLakeTable *row,
+									   const BfSchema *schema, const char *columns);
 /* Looks for a duplicate key. Returns a text such as "(id)=(7) is duplicated ...", or NULL. */
 extern char *bifang_primary_key_find_duplicate(const BifangTable *t, const BfIceIdentifier *is);
 /* Updates the option primary_key after the key's columns were renamed. */

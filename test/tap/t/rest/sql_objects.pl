@@ -42,13 +42,21 @@ sub at
 }
 
 # The columns are integers. A name that ends with ! is an identifier field.
-sub create
+sub schema
 {
-	my ($name, $columns, %more) = @_;
+	my ($columns) = @_;
 	my $id = 0;
 	my @fields = map { { id => ++$id, name => s/!//rx, type => 'int', required => /!/x ? JSON::PP::true : JSON::PP::false } } split q{ }, $columns;
 
-	return must(createTable => at($name), { schema => { type => 'struct', fields => \@fields, 'identifier-field-ids' => [ map { $_->{id} } grep { $_->{required} } @fields ] }, %more });
+	return { type => 'struct', fields => \@fields, 'identifier-field-ids' => [ map { $_->{id} } grep { $_->{required} } @fields ] };
+}
+
+sub create { return must(createTable => at(shift), { schema => schema(shift), @_ }) }
+
+sub alter
+{
+	return must(updateTable => at($_[0]),
+		{ requirements => [], updates => [ { action => 'add-schema', schema => schema($_[1]) }, { action => 'set-current-schema', 'schema-id' => -1 } ] });
 }
 
 sub drop { return must(dropTable => { %{ at($_[0]) }, purgeRequested => $_[1] ? \1 : \0 }) }
@@ -108,6 +116,14 @@ sql('DROP TABLE bare.heap');
 must(dropNamespace => { namespace => ['bare'] });
 is(sql(q{SELECT to_regnamespace('bare')}), q{}, 'a dropped namespace is no schema');
 
+# Identifier fields
+create('m.i', 'a! b! c!');
+alter('m.i', 'a! b!');
+like(failure('INSERT INTO m.i VALUES (1, 1), (1, 1)'), qr/duplicate[ ]key/x, 'an engine drops an identifier field, and the others stay the key');
+alter('m.i', 'a b');
+is(failure('INSERT INTO m.i VALUES (1, 1), (1, 1)'), q{}, 'the key ends with the identifier fields');
+drop('m.i');
+
 # Scripts that declare the tables
 create("old.$_", 'id v') for qw(a b c d);
 fill("old.$_", '1, 2') for qw(a c);
@@ -141,6 +157,18 @@ create('m.k', 'id');
 is(sql('SET ROLE guest; SELECT count(*) FROM m.k'), 0, 'grants outlast a drop and create');
 sql(q{LOAD 'bifang_fdw'; DROP TABLE m.k});
 is(ask(tableExists => at('m.k'))->{status}, 404, 'DROP TABLE drops the lake table of an automatic table');
+
+create('m.s', 'a b');
+sql('CREATE VIEW on_s AS TABLE m.s');
+drop('m.s');
+create('m.s', 'a c');
+fill('m.s', '1, 2');
+like(failure('TABLE on_s'), qr/column[ ]"b"/x, 'a view that needs a lost column fails');
+sql('DROP VIEW on_s; CREATE VIEW on_s AS SELECT a FROM m.s');
+drop('m.s');
+create('m.s', 'a c');
+is(sql('INSERT INTO m.s VALUES (1, 2) RETURNING c; DROP VIEW on_s'), 2, 'once the view is corrected, the next run brings the columns');
+drop('m.s');
 
 # dbt's swap
 for my $run (1 .. 4)
