@@ -30,6 +30,7 @@ from typing import Any
 from unittest.mock import patch
 
 import lost_files
+import pipelines
 import protocol
 import psycopg2
 import read_all
@@ -210,6 +211,7 @@ def kit() -> None:
     exceptions = {line.split()[0] for line in lines if line[:1].isalpha()}
     # Some of its tests register tables or choose their locations.
     sql("CREATE ROLE kit LOGIN PASSWORD 'secret' IN ROLE pg_read_server_files, pg_write_server_files; GRANT USAGE ON FOREIGN SERVER lake TO kit")
+    sql("GRANT CREATE ON DATABASE postgres TO kit")
     variables = {"CATALOG_WAREHOUSE": "lake", "CATALOG_CREDENTIAL": "kit:secret", "KIT_DIR": f"{WORK}/lake/kit"}
     with open(LOGS / "kit.log", "w") as log:
         output = subprocess.run(java("Kit", "kit"), env=os.environ | variables, stdout=subprocess.PIPE, stderr=log, text=True, check=True, umask=0o007).stdout
@@ -547,6 +549,8 @@ def run_part(name: str, program: Program) -> None:
         kit()
     elif name == "history":
         history.history()
+    elif name in pipelines.TOOLS:
+        pipelines.run(name)
     elif name == "keys":
         keys()
     elif name == "flink":

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Real clients against bifang_rest, all on loopback: `make test-rest`. Not part of `make test`.
-#   test/rest/run.sh [part ...]     kit pyiceberg duckdb clickhouse history spark trino flink keys; default: all
+#   test/rest/run.sh [part ...]     kit pyiceberg duckdb clickhouse history spark trino flink keys dbt dlt; default: all
 #   test/rest/run.sh quick          the first five, with 20 commits: for CI
 #   test/rest/run.sh together       the features together on MinIO, for DURATION seconds (3600), with PAUSE seconds between steps (3)
 #   test/rest/run.sh columns        PyIceberg and DuckDB change columns, and violate constraints
@@ -22,7 +22,7 @@ if [ "$*" = quick ]; then
 	export REST_LOSSES=${REST_LOSSES:-all} REST_COMMITS=${REST_COMMITS:-20} REST_KILLS=${REST_KILLS:-2} REST_STATEMENTS=${REST_STATEMENTS:-20}
 	set -- kit pyiceberg duckdb clickhouse history
 fi
-[ $# -gt 0 ] || set -- kit pyiceberg duckdb clickhouse history spark trino flink keys
+[ $# -gt 0 ] || set -- kit pyiceberg duckdb clickhouse history spark trino flink keys dbt dlt
 export TRINO_HOME=${TRINO_HOME:-$PEERS/trino/opt/trino-server}
 
 install_engines || skip "PyIceberg, DuckDB and ClickHouse cannot be installed"
@@ -37,6 +37,11 @@ for part in "$@"; do
 			jars flink org.apache.iceberg:iceberg-flink-runtime-1.20:1.10.0 "${hadoop[@]}" \
 				org.apache.flink:flink-{clients,streaming-java,table-runtime,table-common,table-api-java-bridge}:1.20.1 \
 				org.apache.flink:flink-{connector-files,connector-base,metrics-dropwizard}:1.20.1
+			;;
+		dbt | dlt)
+			# Later versions of dbt download a program while they are installed.
+			install_python pipelines-py dbt-core==1.9.11 dbt-adapters==1.25.0 dbt-duckdb==1.11.1 dlt==1.31.0 duckdb==1.5.5 \
+				duckdb-extension-{iceberg,avro,httpfs}==1.5.5 'pyiceberg[pyarrow,pyiceberg-core,sql-sqlite]==0.12.*' || skip "dbt and dlt cannot be installed"
 			;;
 		spark) install_spark || skip "Spark cannot be installed" ;;
 		keys | together) { install_spark && install_minio; } || skip "Spark and MinIO cannot be installed" ;;
