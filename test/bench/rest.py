@@ -15,6 +15,7 @@ import time
 from store_server import Store, round_trips
 
 LOADS = int(os.environ.get("LOADS", "3600"))
+INTERVAL = float(os.environ.get("INTERVAL", "1"))
 WRITE_SECONDS = int(os.environ.get("WRITE_SECONDS", "60"))
 TABLES = int(os.environ.get("TABLES", "1000"))
 STORES = os.environ.get("STORES", "local s3").split()
@@ -137,10 +138,10 @@ def head_summary(body):
     return next(s["summary"] for s in metadata["snapshots"] if s["snapshot-id"] == metadata["current-snapshot-id"])
 
 
-def each_second(n):
+def paced(n, seconds=1):
     start = time.monotonic()
     for i in range(n):
-        time.sleep(max(0.0, start + i - time.monotonic()))
+        time.sleep(max(0.0, start + i * seconds - time.monotonic()))
         yield i
 
 
@@ -179,7 +180,7 @@ def write_for(lake, seconds, loads):
     client = lake.connect()
     with subprocess.Popen(["pgbench", "-n", "-M", "prepared", "-c", "4", "-T", str(seconds), "-f", script, f"{lake.conninfo} user=postgres"],
                           stdout=subprocess.PIPE, text=True) as pgbench:
-        for _ in each_second(seconds if loads else 0):
+        for _ in paced(seconds if loads else 0):
             lake.load(client)
         rate = float(re.search(r"tps = ([\d.]+)", pgbench.stdout.read())[1])
     lake.load(client)
@@ -219,7 +220,7 @@ def hour(lake):
     client, hundreds, calibrations, files, metadata_mb = lake.connect(), [], [], 0, 0.0
     lake.load(client)
     before = lake.cpu_seconds()
-    for i in each_second(LOADS // 100 * 100):
+    for i in paced(LOADS // 100 * 100, INTERVAL):
         lake.commit()
         body = lake.load(client)
         calibrations.append(calibration_seconds())
