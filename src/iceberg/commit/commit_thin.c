@@ -7,11 +7,9 @@
 #include "base/minmax.h"
 #include "base/sort.h"
 #include "iceberg/commit/write_properties.h"
-#include "iceberg/commit/commit_internal.h"
+#include "iceberg/commit/commit_unseen.h"
 #include "iceberg/spec/shared.h"
 #include "iceberg/table/history.h"
-#include "iceberg/table/private.h"
-#include "store/outbox.h"
 
 #define MINUTE_MS ((int64_t) 60 * 1000)
 #define HOUR_MS (60 * MINUTE_MS)
@@ -805,111 +803,11 @@ leave_old_metadata(const Thinning *t, BfError *err)
 	return bfi_json_set(properties, BF_ICE_SWEEP_OLD_METADATA, json_string("true"), err);
 }
 
-/* Walks the log of metadata files back to the one that others can see. *seen = its entry; NULL if
- * the log is too short to have it. */
-static BfStatus
-find_unseen(const Thinning *t, BfIceThinning *out, const json_t **seen, BfError *err)
-{
-	const BfiCommit *c = &t->commit;
-	const json_t *log = json_object_get(t->metadata->json, "metadata-log");
-	const size_t n = json_array_size(log);
-
-	*seen = NULL;
-	BF_NEW(c->arena, out->unseen_paths, n + 1, err);
-	out->unseen_paths[0] = c->table->metadata_path;
-	for (size_t back = 1; back <= n && *seen == NULL; back++)
-	{
-		const json_t *entry = json_array_get(log, n - back);
-		const char *recorded;
-
-		BF_TRY(bfi_json_get_text(entry, "metadata-log", "metadata-file", true, &recorded, err));
-		BF_TRY(bf_location_resolve(c->arena, &c->table->location, recorded,
-								   &out->unseen_paths[back], err));
-		if (strcmp(out->unseen_paths[back], t->job->seen_path) != 0)
-			continue;
-		*seen = entry;
-		out->n_unseen = (int32_t) back;
-	}
-	return BF_OK;
-}
-
-/* Makes the commit follow that file, so that the new log names none of the unseen ones. */
-static BfStatus
-follow_seen(Thinning *t, BfIceThinning *out, BfError *err)
-{
-	BfiCommit *c = &t->commit;
-	json_t *log = json_object_get(c->root, "metadata-log");
-	const json_t *seen;
-	BfIceMetadata *metadata;
-	BfIceTable *table;
-
-	BF_TRY(find_unseen(t, out, &seen, err));
-	if (seen == NULL)
-		return BF_OK;
-	BF_TRY_PTR(c->arena, table, bf_arena_memdup(c->arena, c->table, sizeof *table), err);
-	BF_TRY_PTR(c->arena, metadata, bf_arena_memdup(c->arena, t->metadata, sizeof *metadata), err);
-	BF_TRY(bfi_json_get_i64(seen, "metadata-log", "timestamp-ms", true, &metadata->last_updated_ms,
-							err));
-	table->metadata_path = t->job->seen_path;
-	table->metadata = metadata;
-	c->table = table;
-	for (int32_t i = 0; i < out->n_unseen; i++)
-		json_array_remove(log, json_array_size(log) - 1);
-	return BF_OK;
-}
-
-static BfStatus
-keep_draft(const BfiCommit *c, const char *recorded, BfError *err)
-{
-	const char *path;
-
-	BF_TRY(bf_location_resolve(c->arena, &c->table->location, recorded, &path, err));
-	bf_outbox_keep(c->table->location.store, path);
-	return BF_OK;
-}
-
-/* Of the job's drafts in that directory, only the files of kept snapshots are still needed. */
-static BfStatus
-sweep_drafts(const Thinning *t, const char *dir, const char *below, BfError *err)
-{
-	const BfiCommit *c = &t->commit;
-	const char *prefix;
-
-	for (const Node *node = t->nodes; node < t->nodes + t->metadata->snapshots.n; node++)
-	{
-		const BfIceSnapshot *s = node->snapshot;
-		BfIceManifest *manifests;
-		int32_t n;
-
-		if (node->thinned || s->manifest_list == NULL || !bfi_commit_is_draft(c, s->manifest_list))
-			continue;
-		BF_TRY(keep_draft(c, s->manifest_list, err));
-		BF_TRY(bfi_snapshot_manifests(c->arena, c->table, s, NULL, &manifests, &n, err));
-		for (int32_t i = 0; i < n; i++)
-			BF_TRY(keep_draft(c, manifests[i].path, err));
-	}
-	BF_TRY_PTR(c->arena, prefix, bf_arena_printf(c->arena, "%s/%s", dir, below), err);
-	bf_outbox_sweep(c->table->location.store, prefix);
-	return BF_OK;
-}
-
-static BfStatus
-drop_drafts(const Thinning *t, BfIceThinning *out, BfError *err)
-{
-	const BfiCommit *c = &t->commit;
-	int32_t n_written = 0;
-
-	for (int32_t i = 0; i < out->n_unseen; i++)
-		if (!bf_outbox_is_held(c->table->location.store, out->unseen_paths[i]))
-			out->unseen_paths[n_written++] = out->unseen_paths[i];
-	out->n_unseen = n_written;
-	BF_TRY(sweep_drafts(t, c->dir, "", err));
-	return sweep_drafts(t, c->table->location.found, BF_ICE_PRIVATE_DIR "/", err);
-}
-
 static BfStatus
 thin(Thinning *t, BfIceThinning *out, BfError *err)
 {
+	BfiUnseen unseen = {0};
+
 	BF_TRY(read_history(t, err));
 	if (!mark_job(t))
 		return BF_OK;
@@ -919,11 +817,11 @@ thin(Thinning *t, BfIceThinning *out, BfError *err)
 	BF_TRY(list_archived(t, out, err));
 	BF_TRY(write_list(t, "snapshots", err));
 	BF_TRY(write_list(t, "snapshot-log", err));
-	BF_TRY(follow_seen(t, out, err));
+	BF_TRY(bfi_commit_replace_unseen(&t->commit, t->job->seen_path, &unseen, err));
+	out->follows_seen = unseen.follows_seen;
+	out->unseen_paths = unseen.paths;
+	out->n_unseen = unseen.n;
 	BF_TRY(leave_old_metadata(t, err));
-	out->follows_seen = out->n_unseen > 0;
-	if (out->follows_seen && bf_outbox_holds(t->commit.table->location.store))
-		BF_TRY(drop_drafts(t, out, err));
 	return bfi_commit_publish(&t->commit, &out->metadata_path, err);
 }
 
