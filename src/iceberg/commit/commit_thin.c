@@ -170,6 +170,14 @@ has_mark(const Node *node, const char *mark)
 	return node->mark != NULL && strcmp(node->mark, mark) == 0;
 }
 
+/* Has it only the deletes of a flush? No timestamp leads to such a snapshot. */
+static bool
+is_half(const Node *node)
+{
+	return node->logged_ms == 0 && bf_ice_changes(node->snapshot) > 0 &&
+		   !bf_ice_is_of_bifang(node->snapshot);
+}
+
 static bool
 is_asked(const Node *node)
 {
@@ -369,8 +377,8 @@ keep_asked(const Thinning *t)
 		if (node->is_needed && (room-- > 0 || has_mark(node, ASKED)))
 			node->kept = true;
 		/* The deletes of a flush take room too. */
-		room -= node->is_needed &&
-				(node->gap.changes > 0 || (i > 0 && t->main.nodes[i - 1]->logged_ms == 0));
+		room -=
+			node->is_needed && (node->gap.changes > 0 || (i > 0 && is_half(t->main.nodes[i - 1])));
 	}
 }
 
@@ -548,7 +556,8 @@ keep_partners(const Line *line, const Line *other)
 
 		while (before < other->n && other->nodes[before]->snapshot->timestamp_ms <= s->timestamp_ms)
 			before++;
-		if (!line->nodes[i]->kept || before == 0 || bf_ice_adds_nothing(s))
+		if (!line->nodes[i]->kept || before == 0 || bf_ice_adds_nothing(s) ||
+			is_half(line->nodes[i]))
 			continue;
 		partner = other->nodes[before - 1];
 		if (!partner->kept && !bf_ice_adds_nothing(partner->snapshot))

@@ -16,7 +16,7 @@
  *   4. It names a data file whose deleted rows a change feed may have to show, and the next
  *      snapshot that is kept might not.
  *   5. It was the head of its branch when a kept snapshot of the other branch was made. Time travel
- *      reads the two as a pair.
+ *      reads the two as a pair. It never reads the deletes of a flush, so those keep no partner.
  *   6. It has the rows of a flush whose deletes are kept. It stands for both in the snapshot log.
  *   7. It is on main, and not older than the barrier at which thinning ends. That barrier is not
  *      later than a tag, from which a consumer may read up to the head.

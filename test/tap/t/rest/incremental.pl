@@ -81,6 +81,7 @@ my $tagged = flush_rounds(22, 11);
 flush_rounds(105, 400);
 my $loaded = load();
 is(read_from($tagged, file()), 'error', 'the metadata file stays short');
+cmp_ok(sql(q{SELECT count(*) FROM bifang.snapshots('e') WHERE summary ? 'bifang.covered'}), '<', 20, 'and so does the private branch');
 is(read_from($untagged, $loaded), 'all', 'a load has the history of more than an hour');
 is_deeply([ map { $_->{'snapshot-id'} } @{ $loaded->{'snapshot-log'} } ], [ map { $_->{'snapshot-id'} } grep { operation($_) ne 'delete' } ancestors($loaded) ],
 	'its log has each state, and no half of a flush');
