@@ -5,9 +5,12 @@
  */
 #include "iceberg/serve/lineage.h"
 
+#include "base/minmax.h"
 #include "base/text.h"
 #include "iceberg/spec/internal.h"
 #include "iceberg/table/history.h"
+
+#define SNAPSHOT_BYTES 512 /* an estimate, with its entry in the log */
 
 /* The walk ------------------------------------------------------------------------------------ */
 
@@ -189,8 +192,11 @@ put_snapshots(Writer *w, BfError *err)
 static BfStatus
 put_log_entry(const Writer *w, int64_t ms, int64_t id, BfError *err)
 {
-	return bf_buffer_printf(w->text, err, "{\"timestamp-ms\":%lld,\"snapshot-id\":%lld},",
-							(long long) ms, (long long) id);
+	BF_TRY(bf_text_put(w->text, "{\"timestamp-ms\":", err));
+	BF_TRY(bf_text_number(w->text, ms, err));
+	BF_TRY(bf_text_put(w->text, ",\"snapshot-id\":", err));
+	BF_TRY(bf_text_number(w->text, id, err));
+	return bf_text_put(w->text, "},", err);
 }
 
 static BfStatus
@@ -223,12 +229,14 @@ end_list(const Writer *w, const char *end, BfError *err)
 static BfStatus
 put_metadata(Writer *w, BfView *out, BfError *err)
 {
+	const size_t n = bf_ice_lineage_count(w->lineage) + (size_t) w->metadata->snapshots.n;
 	json_t *rest = json_copy(w->metadata->json);
 
 	BF_TRY(bfi_json_own(w->arena, rest, err));
 	(void) json_object_del(rest, "snapshots");
 	(void) json_object_del(rest, "snapshot-log");
 	BF_TRY(bf_buffer_new(w->arena, BF_ICE_JSON_BYTES_MAX, &w->text, err));
+	BF_TRY(bf_buffer_reserve(w->text, BF_MIN(n * SNAPSHOT_BYTES, BF_ICE_JSON_BYTES_MAX), err));
 	BF_TRY(put_item(w, rest, err));
 	w->text->len -= strlen("},");
 	BF_TRY(bf_text_put(w->text, ",\"snapshots\":[", err));

@@ -14,10 +14,12 @@
 #define TEXT_OF(number) QUOTED(number)
 #define PIECE TEXT_OF(BFI_PIECE_BYTES)
 
+/* A function in FROM would copy its answer, and beyond work_mem into a temporary file. */
 #define STATEMENT                                                                        \
 	"SELECT status, etag, pg_catalog.octet_length(answer), pg_catalog.substr(answer, "   \
 	"pg_catalog.generate_series(1, greatest(pg_catalog.octet_length(answer), 1), " PIECE \
-	"), " PIECE ") FROM bifang.rest_request($1, $2, $3, $4)"
+	"), " PIECE ") FROM (SELECT (r).* FROM "                                             \
+	"(SELECT bifang.rest_request($1, $2, $3, $4) AS r OFFSET 0) called) result"
 
 #define FLUSH_STATEMENT "CALL bifang.rest_flush($1, $2)"
 #define FLUSH_COLUMNS 3 /* the status, the ETag and the whole answer */
