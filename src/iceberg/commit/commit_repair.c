@@ -3,6 +3,7 @@
  */
 #include "iceberg/commit/commit_repair.h"
 
+#include "base/ascii.h"
 #include "iceberg/commit/commit_internal.h"
 #include "iceberg/table/history.h"
 
@@ -173,6 +174,7 @@ static BfStatus
 end_main(BfiCommit *c, const BfIceTakeBack *p, int32_t n_deletes, BfError *err)
 {
 	Counts added = {{0, n_deletes}, {0, c->added_positions}, c->added_delete_bytes}, total = added;
+	int64_t since_ms = c->now_ms;
 	json_t *summary;
 
 	for (const BfIceTrackedList *l = p->history.all; l != NULL; l = l->next)
@@ -185,7 +187,10 @@ end_main(BfiCommit *c, const BfIceTakeBack *p, int32_t n_deletes, BfError *err)
 	BF_TRY(bfi_main_end(c, "overwrite", &summary, err));
 	/* With this key, readers of the history would believe that the snapshot only moves rows. */
 	(void) json_object_del(summary, BF_ICE_WRITER);
-	BF_TRY(bfi_json_set(summary, BF_ICE_REPAIR, json_string("lost files"), err));
+	for (const BfIceLoss *loss = p->losses; loss != NULL; loss = loss->next)
+		if (loss->commit != NULL && loss->commit->timestamp_ms < since_ms)
+			since_ms = loss->commit->timestamp_ms > 0 ? loss->commit->timestamp_ms : 0;
+	BF_TRY(bfi_commit_set_count(summary, BF_ICE_REPAIR, since_ms, err));
 	return put_counts(&added, &total, summary, err);
 }
 
@@ -220,4 +225,24 @@ bf_ice_commit_take_back(BfArena *a, BfIceTakeBack *plan, const BfIceDeleting *de
 		BF_TRY(bfi_main_put_removed(&c, summary, err));
 	}
 	return bfi_commit_finish(&c, metadata_path, err);
+}
+
+bool
+bf_ice_excuse_repaired_loss(const BfIceMetadata *m, const BfIceSnapshot *s, BfError *err)
+{
+	for (int32_t i = 0; err->code == BF_ERR_NOTFOUND && i < m->snapshots.n; i++)
+	{
+		const BfIceSnapshot *repair = &m->snapshots.all[i];
+		const char *since = bf_ice_summary(repair, BF_ICE_REPAIR);
+		int64_t since_ms;
+
+		if (since != NULL && bf_ascii_number(since, strlen(since), INT64_MAX, &since_ms) > 0 &&
+			s->timestamp_ms >= since_ms && s->timestamp_ms < repair->timestamp_ms &&
+			s->id != m->snapshots.current_id)
+		{
+			bf_error_clear(err);
+			return true;
+		}
+	}
+	return false;
 }

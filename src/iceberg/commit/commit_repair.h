@@ -19,13 +19,14 @@ bf_ice_set_ledger_deletes(BfArena *a, const BfIceTable *t, const BfIceLedgerDele
 extern BfStatus bf_ice_drop_private_branch(BfArena *a, const BfIceTable *t,
 										   const char **metadata_path, BfError *err) BF_MUST_CHECK;
 
-/* Summary key that marks a snapshot of main which repaired lost files. */
-#define BF_ICE_REPAIR "bifang.repair"
-
 /* Commits `overwrite` snapshots of both branches, after which main has the plan's wanted files and
  * the new delete files of `deletes`. */
 extern BfStatus
 bf_ice_commit_take_back(BfArena *a, BfIceTakeBack *plan, const BfIceDeleting *deletes,
 						const char **metadata_path, BfError *err) BF_MUST_CHECK;
+/* Clears the error and returns true if it is about a missing file, and the snapshot lies between a
+ * commit that was taken back and its repair. Such a snapshot stays unreadable until it expires. */
+extern bool
+bf_ice_excuse_repaired_loss(const BfIceMetadata *m, const BfIceSnapshot *s, BfError *err);
 
 #endif

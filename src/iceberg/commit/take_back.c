@@ -4,7 +4,6 @@
 #include "iceberg/commit/take_back.h"
 
 #include "base/minmax.h"
-#include "iceberg/commit/commit_repair.h"
 #include "iceberg/table/history.h"
 
 /* The commit that is being taken back. */

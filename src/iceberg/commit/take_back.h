@@ -20,6 +20,10 @@
 
 #include "iceberg/table/file_history.h"
 
+/* Summary key that marks a snapshot of main which repaired lost files. Its value is the time of the
+ * oldest snapshot that it took back. */
+#define BF_ICE_REPAIR "bifang.repair"
+
 typedef struct BfIceLoss
 {
 	const BfIceTracked *file;	 /* the missing file */

@@ -8,6 +8,7 @@
 #include "base/ascii.h"
 #include "base/name_map.h"
 #include "iceberg/commit/commit.h"
+#include "iceberg/commit/commit_repair.h"
 #include "iceberg/commit/commit_thin.h"
 #include "iceberg/outside/outside.h"
 #include "iceberg/spec/manifest.h"
@@ -240,7 +241,7 @@ name_by_list(Candidates *c, const BfIceSnapshot *s, BfError *err)
 	bf_arena_reset(c->scratch);
 	if (bf_location_resolve(c->scratch, &t->location, s->manifest_list, &path, err) != BF_OK ||
 		bf_ice_read_list_of(c->scratch, s, bf_ice_file(t, path, 0), NULL, &list, &n, err) != BF_OK)
-		return unreadable(c, err);
+		return bf_ice_excuse_repaired_loss(t->metadata, s, err) ? BF_OK : unreadable(c, err);
 	for (int32_t i = 0; i < n; i++)
 		(void) name_one(c, bf_path_name(list[i].path), strlen(bf_path_name(list[i].path)));
 	return BF_OK;

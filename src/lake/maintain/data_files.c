@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/name_map.h"
+#include "iceberg/commit/commit_repair.h"
 #include "iceberg/commit/commit_thin.h"
 #include "iceberg/outside/outside.h"
 #include "iceberg/spec/manifest.h"
@@ -184,8 +185,10 @@ read_manifests(Search *s, BfArena *a, const BfIceSnapshot *snapshot, BfError *er
 		BF_TRY(bf_map_add_name(&s->manifests, list[i].path, 0, err));
 		list[i].spec_id = BF_ICE_NO_SPEC;
 		BF_TRY(bf_location_resolve(a, &s->t->location, list[i].path, &path, err));
-		BF_TRY(bf_ice_read_manifest(s->scratch, bf_ice_file(s->t, path, list[i].length), &list[i],
-									s->t->metadata, NULL, visit_file, s, err));
+		if (bf_ice_read_manifest(s->scratch, bf_ice_file(s->t, path, list[i].length), &list[i],
+								 s->t->metadata, NULL, visit_file, s, err) != BF_OK &&
+			!bf_ice_excuse_repaired_loss(s->t->metadata, snapshot, err))
+			return err->code;
 	}
 	return BF_OK;
 }
@@ -201,7 +204,8 @@ leave_what_is_named(Search *s, BfError *err)
 	for (int32_t i = snapshots->n; i-- > 0 && s->n_left > 0;)
 	{
 		BF_TRY(bf_check_cancel(bf_arena_host(a), err));
-		if (read_manifests(s, a, &snapshots->all[i], err) != BF_OK)
+		if (read_manifests(s, a, &snapshots->all[i], err) != BF_OK &&
+			!bf_ice_excuse_repaired_loss(s->t->metadata, &snapshots->all[i], err))
 		{
 			s->paths.n = 0;
 			return bf_search_failed(s->files, false, err);

@@ -3,6 +3,7 @@ use strict;
 use warnings;
 use PostgreSQL::Test::Utils;
 use Test::More;
+use Clock;
 use Lake;
 use RestProgram;
 
@@ -117,5 +118,9 @@ like(repair('own'), qr/the\ 1\ rows.*given\ up/x, 'its data file is');
 is(rows('own'), '199|19900|0', 'and no other');
 
 $rest->stop;
-$node->stop;
+my $clock = Clock->new($node);
+$clock->start_worker;
+$clock->pass_time($_) for 100, 200_000;
+is(sql('SELECT failing FROM bifang.lag WHERE failing IS NOT NULL'), q{}, 'the worker passes over the lost manifests of old snapshots');
+$clock->finish;
 done_testing();
