@@ -246,7 +246,7 @@ def reads(engine: Engine) -> None:
 
 
 def slow_join(engine: Engine) -> None:
-    """The load of the first table waits for a lock, for longer than DuckDB's snapshots are dated back."""
+    """The load of the first table waits for a lock, so the second one comes long after DuckDB's transaction began."""
     for table in "slow", "second":
         sql(f"CREATE FOREIGN TABLE {table} (id int) SERVER lake; GRANT SELECT ON {table} TO engine; INSERT INTO {table} VALUES (1)")
         sql(f"SELECT bifang.flush('{table}')")
