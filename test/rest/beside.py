@@ -242,6 +242,33 @@ def beside(engine: Engine, program: Program) -> None:
     if engine.name in INCREMENTS:
         answer = engine.run(INCREMENTS[engine.name].format(t=table, snapshot=snapshot))
         check(f"rows that the incremental read of {engine.name} lacks", answer.get("error") or len(inserted - {row[0] for row in answer["rows"]}), 0)
+    if engine.name in UPKEEP:
+        upkeep(engine)
+
+
+# Other statements, which change no row of main.
+UPKEEP = {
+    "spark": [
+        "ALTER TABLE {t} CREATE BRANCH side",
+        "INSERT INTO {t}.branch_side VALUES (0, 0)",
+        "CALL lake.system.rewrite_data_files(table => '{t}', options => map('rewrite-all', 'true'))",
+        "CALL lake.system.rewrite_position_delete_files(table => '{t}', options => map('rewrite-all', 'true'))",
+        "ALTER TABLE {t} ADD COLUMN w int",
+        "ALTER TABLE {t} DROP COLUMN w",
+    ],
+    "trino": ["ANALYZE {t}", "ALTER TABLE {t} EXECUTE optimize", "ALTER TABLE {t} ADD COLUMN w int", "ALTER TABLE {t} DROP COLUMN w"],
+}
+
+
+def upkeep(engine: Engine) -> None:
+    table = f"{engine.name}_upkeep"
+    create(table, FIRST_ROWS, "worker 'false'")
+    sql(f"ALTER FOREIGN TABLE {table} OWNER TO engine")
+    with application(table):
+        for statement in UPKEEP[engine.name]:
+            check(statement, engine.run(statement.format(t=f"lake.public.{table}")).get("error"), None)
+    compare(engine, table, "after the engine's upkeep")
+    check_table(table)
 
 
 def beside_flink(program: Program) -> None:
