@@ -39,7 +39,7 @@ from read_all import check, counts, finish
 HERE = Path(__file__).parent
 PEERS, WORK, LOGS = (Path(os.environ[name]) for name in ("PEERS", "WORK", "LOGS"))
 COMMITS, KILLS = int(os.environ.get("REST_COMMITS", "200")), int(os.environ.get("REST_KILLS", "8"))
-STEPS = os.environ.get("STEPS", "reads documents protocol repairs writes orders beside crashes tokens").split()
+STEPS = os.environ.get("STEPS", "reads documents protocol repairs writes columns orders beside crashes tokens").split()
 PATIENCE_SECONDS = 300
 TOKEN_SECONDS = 15
 JAVA = ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "--add-opens=java.base/java.util=ALL-UNNAMED", "--add-opens=java.base/java.lang=ALL-UNNAMED"]
@@ -543,6 +543,7 @@ def keys() -> None:
 
 def run_part(name: str, program: Program) -> None:
     import beside
+    import columns
     import history
 
     if name == "kit":
@@ -572,6 +573,8 @@ def run_part(name: str, program: Program) -> None:
                 lost_files.run(engine)
             if "writes" in STEPS and name in CHANGES:
                 writes(engine)
+            if "columns" in STEPS:
+                columns.run(engine)
             if "orders" in STEPS and name in ("pyiceberg", "duckdb"):
                 beside.orders(engine)
             if "beside" in STEPS and name in CHANGES:

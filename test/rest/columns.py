@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""PyIceberg and DuckDB change a table's columns, and write rows that violate its rules: test/rest/run.sh columns."""
+"""PyIceberg and DuckDB change a table's columns, and write rows that violate its rules. check.py runs this step."""
 
 import itertools
 import json
@@ -8,8 +7,8 @@ from collections.abc import Iterator
 from contextlib import closing, contextmanager
 
 import psycopg2
-from check import CHANGES, Engine, Program, check_table, set_up, sql
-from read_all import check, finish
+from check import CHANGES, Engine, check_table, sql
+from read_all import check
 
 SCHEMA = "catalog.load_table('public.{t}').update_schema()"
 TYPES = "__import__('pyiceberg.types').types"
@@ -94,20 +93,9 @@ def rows(engine: Engine) -> None:
     check_table(table)
 
 
-def main() -> None:
-    set_up()
-    program = Program()
-    try:
-        for name in ALTER:
-            with Engine(name) as engine:
-                columns(engine)
-                rows(engine)
-                if name == "pyiceberg":
-                    nested(engine)
-    finally:
-        program.kill()
-    finish()
-
-
-if __name__ == "__main__":
-    main()
+def run(engine: Engine) -> None:
+    if engine.name in ALTER:
+        columns(engine)
+        rows(engine)
+    if engine.name == "pyiceberg":
+        nested(engine)

@@ -3,13 +3,12 @@
 #   test/rest/run.sh [part ...]     kit pyiceberg duckdb clickhouse history spark trino flink keys dbt dlt; default: all
 #   test/rest/run.sh quick          the first five, with 20 commits: for CI
 #   test/rest/run.sh together       the features together on MinIO, for DURATION seconds (3600), with PAUSE seconds between steps (3)
-#   test/rest/run.sh columns        PyIceberg and DuckDB change columns, and violate constraints
 #   REST_COMMITS                    how many commits each engine must see (200)
 #   REST_STATEMENTS                 how many statements each engine runs beside PostgreSQL's writes (50)
 #   REST_LOADS                      how many flushes for loads PyIceberg reads incrementally (160)
 #   REST_KILLS                      how often the server or the program is killed under each writing engine (8)
 #   REST_LOSSES                     which files of a commit are lost before a repair: all data deletes manifests list
-#   STEPS                           only these steps of an engine: reads documents protocol repairs writes orders beside crashes tokens
+#   STEPS                           only these steps of an engine: reads documents protocol repairs writes columns orders beside crashes tokens
 #   PEERS                           where the engines are installed (build/peers)
 # It needs Java, Maven, Python and, for Trino, micromamba. What cannot be had is skipped, loudly and counted.
 # shellcheck source=test/lib.sh
@@ -59,7 +58,6 @@ trap 'test/tools/server.sh drop rest; rm -rf "$WORK"' EXIT
 chmod 755 "$WORK"
 install -d -o "$SERVER_USER" -g "$(id -gn "$SERVER_USER")" -m 2770 "$WORK/lake"
 script=check.py settings=(shared_preload_libraries=bifang_fdw fsync=off)
-if [ "$*" = columns ]; then script=columns.py; fi
 if [ "$*" = together ]; then
 	script=together.py settings+=(wal_level=logical bifang.aggregate_cache=16MB bifang.predicate_cache=4MB bifang.garbage_grace=240s)
 	# Minor releases without this setting allow every plugin.
