@@ -143,7 +143,8 @@ bf_ice_file_changes_read(BfArena *a, const BfIceTable *t, const BfIceSnapshot *p
 	if (parent != NULL)
 		BF_TRY(bfi_snapshot_manifests(a, t, parent, NULL, &before.all, &before.n, err));
 	BF_TRY(bfi_snapshot_manifests(a, t, snapshot, NULL, &after.all, &after.n, err));
-	BF_TRY(visit_difference(out, before, after, note_old_entry, err));
+	if (parent != NULL)
+		BF_TRY(visit_difference(out, before, after, note_old_entry, err));
 	return visit_difference(out, after, before, note_new_entry, err);
 }
 

@@ -7,7 +7,7 @@
 
 #include "iceberg/serve/pages.h"
 #include "pg/rest/sql_objects.h"
-#include "pg/rest/views.h"
+#include "pg/rest/view_names.h"
 #include "pg/server/lists.h"
 #include "pg/server/storage/listing.h"
 

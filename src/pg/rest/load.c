@@ -150,8 +150,11 @@ void
 bifang_rest_load_table(BifangRest *r)
 {
 	const BifangName name = bifang_rest_path_table(r);
+	const BifangRestTable *repeated = bifang_rest_repeated_load(r, name);
 
-	if (!bifang_rest_repeat_load(r, name))
+	if (repeated != NULL)
+		bifang_rest_put_table(r, repeated);
+	else
 		load_newest(r, name);
 }
 

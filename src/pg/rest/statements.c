@@ -65,32 +65,31 @@ read_loaded(BifangRest *r, const BfIceTable *now, const char *path)
 																						 : NULL;
 }
 
-bool
-bifang_rest_repeat_load(BifangRest *r, BifangName name)
+const BifangRestTable *
+bifang_rest_repeated_load(BifangRest *r, BifangName name)
 {
 	const char *client = client_of(r);
 	BifangRestTable *t;
 	BifangSpiRows rows;
 
 	if (client == NULL)
-		return false;
+		return NULL;
 	/* A client's loads take turns, so that the recorded state is the latest one that it has got. */
 	bifang_lock_uuid(psprintf("load %s %s.%s", client, name.ns, name.name));
 	if (!is_refresh(r))
-		return false;
+		return NULL;
 	t = bifang_rest_open(r, name);
 	rows = bifang_rest_sql(refresh_sql, client, psprintf(INT64_FORMAT, t->table.row.id), NULL);
 	if (rows.n == 0)
-		return false;
+		return NULL;
 	t->table.row.metadata_location = bifang_spi_text(&rows, 0, 1);
 	t->table.ice = read_loaded(r, t->table.ice, t->table.row.metadata_location);
 	if (t->table.ice == NULL)
 	{
 		bifang_rest_forget_load(r, t->table.row.id);
-		return false;
+		return NULL;
 	}
-	bifang_rest_put_table(r, t);
-	return true;
+	return t;
 }
 
 void

@@ -18,8 +18,8 @@
 
 /* Returns true if the request came through /statements. */
 extern bool bifang_rest_is_of_statement(const BifangRest *r);
-/* Call it before a load opens the table. Returns true if it has answered a refresh. */
-extern bool bifang_rest_repeat_load(BifangRest *r, BifangName name);
+/* Returns the state that a refresh repeats, or NULL. Call it before any load opens the table. */
+extern const BifangRestTable *bifang_rest_repeated_load(BifangRest *r, BifangName name);
 /* Records the state with which a load is answered. */
 extern void bifang_rest_record_load(const BifangRest *r, const BifangRestTable *t);
 /* Forgets the client's load, because the answer to its commit has a later state. */

@@ -21,7 +21,7 @@
 #include "pg/ddl/tables/lifecycle.h"
 #include "pg/rest/sql_objects.h"
 #include "pg/rest/successors.h"
-#include "pg/rest/views.h"
+#include "pg/rest/view_names.h"
 #include "pg/server/attempt.h"
 #include "pg/server/files.h"
 #include "pg/server/lists.h"

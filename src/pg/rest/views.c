@@ -11,45 +11,12 @@
 #include "pg/catalog/tables/engine_views.h"
 #include "pg/ddl/tables/lifecycle.h"
 #include "pg/rest/internal.h"
+#include "pg/rest/view_names.h"
 #include "pg/server/encoding.h"
 #include "pg/server/files.h"
 #include "pg/server/lists.h"
 
 /* Privileges ----------------------------------------------------------------------------------- */
-
-typedef struct TableSearch
-{
-	const BifangRest *request;
-	bool found;
-} TableSearch;
-
-static bool
-seek_visible_table(void *arg, const BifangLakeTable *row)
-{
-	TableSearch *s = arg;
-
-	s->found = strcmp(row->catalog, s->request->catalog.name) == 0 &&
-			   bifang_rest_is_visible(s->request, row);
-	return !s->found;
-}
-
-static bool
-may_read_views(const BifangRest *r)
-{
-	TableSearch s = {r, r->has_usage || r->owns_catalog};
-
-	if (!s.found)
-		bifang_catalog_visit_tables(seek_visible_table, &s);
-	return s.found;
-}
-
-static List *
-visible_views(const BifangRest *r)
-{
-	List *views = bifang_engine_views(r->catalog.name);
-
-	return views != NIL && may_read_views(r) ? views : NIL;
-}
 
 static bool
 has_table(const BifangRest *r, BifangName name)
@@ -76,7 +43,7 @@ open_to_read(BifangRest *r, BifangName name)
 
 	if (!bifang_engine_view_find(r->catalog.name, name.ns, name.name, &view) || has_table(r, name))
 		refuse_missing(r, name);
-	if (!may_read_views(r))
+	if (!bifang_rest_may_read_views(r))
 		bifang_rest_refuse(r, BF_SERVE_FORBIDDEN,
 						   "Role %s may not read view %s.%s. It needs SELECT on a lake table.",
 						   GetUserNameFromId(GetUserId(), false), name.ns, name.name);
@@ -112,48 +79,17 @@ open_to_change(BifangRest *r, BifangName name, const char *action)
 
 /* Names ---------------------------------------------------------------------------------------- */
 
-/* `kind` is that of the object which has the name, with a capital letter. */
-static void
-refuse_taken(BifangRest *r, const char *kind, const BifangName *from, BifangName name)
-{
-	if (from != NULL)
-		bifang_rest_refuse(r, BF_SERVE_EXISTS, "Cannot rename %s.%s to %s.%s. %s already exists",
-						   from->ns, from->name, name.ns, name.name, kind);
-	bifang_rest_refuse(r, BF_SERVE_EXISTS, "%s with same name already exists: %s.%s", kind, name.ns,
-					   name.name);
-}
-
-void
-bifang_rest_refuse_view_name(BifangRest *r, const BifangName *from, BifangName name)
-{
-	if (bifang_engine_view_find(r->catalog.name, name.ns, name.name, NULL))
-		refuse_taken(r, "View", from, name);
-}
-
 /* Locks a free name for a view. `from` is the view's present name, or NULL for a new view. */
 static void
 claim_name(BifangRest *r, const BifangName *from, BifangName name)
 {
 	bifang_rest_enter_namespace(r, name.ns);
 	if (bifang_rest_lock_name(r, name))
-		refuse_taken(r, "Table", from, name);
+		bifang_rest_refuse_taken(r, "Table", from, name);
 	if (from != NULL)
 		bifang_rest_refuse_view_name(r, from, name);
 	else if (bifang_engine_view_find(r->catalog.name, name.ns, name.name, NULL))
 		bifang_rest_refuse(r, BF_SERVE_EXISTS, "View already exists: %s.%s", name.ns, name.name);
-}
-
-List *
-bifang_rest_view_namespaces(const BifangRest *r, const char *ns)
-{
-	const size_t n = ns != NULL ? strlen(ns) : 0;
-	List *names = NIL;
-
-	bifang_foreach (BifangEngineView, view, visible_views(r))
-		if (ns == NULL ||
-			(strncmp(view->ns, ns, n) == 0 && (view->ns[n] == '\0' || view->ns[n] == '.')))
-			names = lappend(names, unconstify(char *, view->ns));
-	return names;
 }
 
 /* Metadata ------------------------------------------------------------------------------------- */
@@ -216,7 +152,7 @@ bifang_rest_list_views(BifangRest *r)
 	const char *ns = bifang_rest_path_namespace(r);
 	List *names = NIL;
 
-	bifang_foreach (BifangEngineView, view, visible_views(r))
+	bifang_foreach (BifangEngineView, view, bifang_rest_visible_views(r))
 		if (strcmp(view->ns, ns) == 0 && !has_table(r, (BifangName){ns, view->name}))
 			names = lappend(names, unconstify(char *, view->name));
 	bifang_rest_put_identifiers(r, ns, names);

@@ -14,13 +14,6 @@
 
 #include "pg/rest/request.h"
 
-/* Returns the namespaces of the views in and below `ns` that the role sees, with repetitions. A
- * NULL `ns` stands for the root. */
-extern List *bifang_rest_view_namespaces(const BifangRest *r, const char *ns);
-/* Refuses the request if a view has the name that a table is to get. `from` is the table's present
- * name, or NULL for a new table. */
-extern void bifang_rest_refuse_view_name(BifangRest *r, const BifangName *from, BifangName name);
-
 /* The operations of the protocol, as in internal.h. */
 extern void bifang_rest_list_views(BifangRest *r);
 extern void bifang_rest_load_view(BifangRest *r);

@@ -41,15 +41,6 @@ bifang_relation_named(BifangName name)
 	return get_relname_relid(name.name, get_namespace_oid(name.ns, true));
 }
 
-Oid
-bifang_managing_table(const BifangLakeTable *row)
-{
-	bifang_foreach_oid (relid, bifang_bound_tables(row))
-		if (bifang_owns_lake_table(relid))
-			return relid;
-	return InvalidOid;
-}
-
 void
 bifang_stop_managing(Oid relid)
 {

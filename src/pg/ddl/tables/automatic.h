@@ -20,8 +20,6 @@
 extern bool bifang_is_automatic(Oid relid);
 /* Returns the relation of exactly this name, or InvalidOid. */
 extern Oid bifang_relation_named(BifangName name);
-/* Returns the foreign table that owns the lake table, or InvalidOid. */
-extern Oid bifang_managing_table(const BifangLakeTable *row);
 /* Turns a managed table into a mere name for its lake table. */
 extern void bifang_stop_managing(Oid relid);
 

@@ -29,6 +29,15 @@ bifang_owns_lake_table(Oid relid)
 }
 
 Oid
+bifang_managing_table(const BifangLakeTable *row)
+{
+	bifang_foreach_oid (relid, bifang_bound_tables(row))
+		if (bifang_owns_lake_table(relid))
+			return relid;
+	return InvalidOid;
+}
+
+Oid
 bifang_main_table(const BifangLakeTable *row)
 {
 	Oid oldest = InvalidOid;
