@@ -112,6 +112,11 @@ def orders(engine: Engine) -> None:
             if error is None:
                 change_twin(table, kind, id)
             compare(engine, table, when)
+        id = next(ids)
+        meanwhile = BETWEEN["a compaction"].format(t=table) + "; " + on_both(table, OTHER_ROWS.replace("{id}", str(id)))
+        check(f"{table} with unflushed changes of compacted rows", commit_after(engine, table, "delete", id, meanwhile), None)
+        change_twin(table, "delete", id)
+        compare(engine, table, "after those")
         check_table(table)
     table = f"{engine.name}_orders_empty"
     create(table, 0)

@@ -27,7 +27,7 @@ typedef struct Displaced
 {
 	BfDigestedRow digest;
 	BfFileRows *origin;
-	bool has_lost_file;
+	bool may_have_moved; /* into one of our files */
 	bool is_settled;
 	bool has_new_version; /* the engine adds a row with its key and other values */
 	int64_t n_passed;	  /* in the first of equal rows: how many of them a search has passed */
@@ -129,7 +129,10 @@ static BfStatus
 add_displaced(Reconciling *r, const BfIceDataFile *f, const BfRows *rows, BfError *err)
 {
 	const BfDigestRequest what = {.scheme = r->scheme, .values = true, .rows = rows};
-	const bool has_lost_file = find_file(&r->head, f) == NULL;
+	const BfIceDataFile *ours = find_file(&r->head, f);
+	/* A file with another number is from an earlier step, which may have dropped its copies. */
+	const bool may_have_moved =
+		ours == NULL || ours->file_sequence_number != f->file_sequence_number;
 	BfDigestedRows digests;
 	BfFileRows *origin;
 
@@ -143,8 +146,8 @@ add_displaced(Reconciling *r, const BfIceDataFile *f, const BfRows *rows, BfErro
 	BF_TRY(bfi_follow_grow(r->arena, &r->displaced, sizeof *r->displaced, r->n_displaced, digests.n,
 						   &r->n_displaced_max, err));
 	for (int64_t i = 0; i < digests.n; i++)
-		r->displaced[r->n_displaced++] =
-			(Displaced){.digest = digests.all[i], .origin = origin, .has_lost_file = has_lost_file};
+		r->displaced[r->n_displaced++] = (Displaced){
+			.digest = digests.all[i], .origin = origin, .may_have_moved = may_have_moved};
 	return BF_OK;
 }
 
@@ -216,7 +219,7 @@ compare_displaced(const void *a, const void *b)
 static bool
 is_wanted(const Reconciling *r, const State *s, const Displaced *d)
 {
-	return !d->is_settled && (d->has_lost_file || s == &r->engine);
+	return !d->is_settled && (d->may_have_moved || s == &r->engine);
 }
 
 /* Pairs a row of the state with a displaced row. Returns false if no equal one is left. */
@@ -330,8 +333,8 @@ settle_displaced(Reconciling *r, BfError *err)
 
 	BF_TRY(bfi_follow_sort(bf_arena_host(r->arena), r->displaced, r->n_displaced,
 						   sizeof *r->displaced, compare_displaced, err));
-	BF_TRY(search(r, &r->head, err));
 	BF_TRY(search(r, &r->engine, err));
+	BF_TRY(search(r, &r->head, err));
 	for (const Displaced *d = r->displaced; d < r->displaced + r->n_displaced; d++)
 	{
 		if (d->is_settled)

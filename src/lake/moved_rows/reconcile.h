@@ -7,8 +7,11 @@
  * that has it:
  *
  *   1. Its own position, if main still has the row there.
- *   2. A file that we have added, if a compaction has removed the row's file.
- *   3. A file that the engine adds. The engine has only copied the row, and we have deleted it.
+ *   2. A file that the engine adds. The engine has only copied the row, so our state of it holds.
+ *   3. A file that we have added, if a compaction has removed the row's file.
+ *
+ * With this order, a file that stays loses only rows that the engine has deleted or updated. Our
+ * unflushed changes rely on that, because they follow a row only out of a file that is gone.
  *
  * In 2 and 3 the row is recognized by its values, and equal rows are interchangeable. A row that is
  * in none of these places is contested: both sides have deleted or updated it. That is a conflict
