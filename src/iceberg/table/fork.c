@@ -93,3 +93,10 @@ bf_ice_fork(BfArena *a, const BfIceMetadata *old, const BfIceSnapshot *from,
 		survey_dropped(old, from, common, out);
 	return BF_OK;
 }
+
+bool
+bf_ice_is_restored(const BfIceMetadata *old, const BfIceSnapshot *s)
+{
+	return s->sequence_number <= old->last_sequence_number &&
+		   bf_ice_summary(s, BF_ICE_ROUTINE) != NULL && bf_ice_snapshot(old, s->id) == NULL;
+}

@@ -40,5 +40,7 @@ typedef struct BfIceFork
  */
 extern BfStatus bf_ice_fork(BfArena *a, const BfIceMetadata *old, const BfIceSnapshot *from,
 							const BfIceMetadata *next, BfIceFork *out, BfError *err) BF_MUST_CHECK;
+/* Returns true if a snapshot of a later state is not new, but back from the archive (archive.h). */
+extern bool bf_ice_is_restored(const BfIceMetadata *old, const BfIceSnapshot *s);
 
 #endif

@@ -9,6 +9,7 @@
 #include "avro/container.h"
 #include "base/names.h"
 #include "iceberg/table/columns.h"
+#include "iceberg/table/fork.h"
 #include "iceberg/table/internal.h"
 #include "parquet/parquet.h"
 
@@ -228,7 +229,8 @@ bf_ice_refuse_late_files(BfArena *a, const BfIceMetadata *old, const BfIceTable 
 	if (s.entries == NULL)
 		BF_FAIL(err, BF_ERR_NOMEM, "out of memory");
 	for (int32_t i = 0; i < m->snapshots.n && status == BF_OK && !s.is_found; i++)
-		if (bf_ice_snapshot(old, m->snapshots.all[i].id) == NULL)
+		if (bf_ice_snapshot(old, m->snapshots.all[i].id) == NULL &&
+			!bf_ice_is_restored(old, &m->snapshots.all[i]))
 			status = search_snapshot(a, &s, next, &m->snapshots.all[i], err);
 	bf_arena_free(s.entries);
 	if (status != BF_OK)

@@ -48,6 +48,18 @@ is_refresh(const BifangRest *r)
 	return json_object_get(r->parameters, "snapshots") == NULL;
 }
 
+/* The loaded snapshot may be archived by now. A gap, and the snapshot after it, are always ours. */
+static bool
+can_rebase(const BfIceMetadata *now, const BfIceMetadata *loaded)
+{
+	const BfIceSnapshot *seen = bf_ice_ref(loaded, BF_ICE_BRANCH_MAIN);
+	const int64 id = loaded->snapshots.current_id;
+	const BfIceSince since = bf_ice_since_thinned(now, BF_ICE_BRANCH_MAIN, id,
+												  seen != NULL ? seen->sequence_number : -1);
+
+	return bf_ice_only_ours_since(now, since.in_gap ? since.oldest->id : id);
+}
+
 /* Returns the table as the client has loaded it, or NULL if a commit could not be rebased on that.
  */
 static const BfIceTable *
@@ -61,8 +73,7 @@ read_loaded(BifangRest *r, const BfIceTable *now, const char *path)
 	if (status == BF_ERR_NOTFOUND)
 		return NULL;
 	BIFANG_CHECK(status, &err);
-	return bf_ice_only_ours_since(now->metadata, loaded->metadata->snapshots.current_id) ? loaded
-																						 : NULL;
+	return can_rebase(now->metadata, loaded->metadata) ? loaded : NULL;
 }
 
 const BifangRestTable *

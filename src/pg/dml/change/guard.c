@@ -165,10 +165,16 @@ static void
 check_rollback(const BifangLakeTable *row, BfArena *a, const BfIceMetadata *old,
 			   const BfIceMetadata *next)
 {
+	const int64 from_id = bf_ice_head_id(old, BF_ICE_BRANCH_MAIN);
+	const BfIceSnapshot *head = bf_ice_ref(next, BF_ICE_BRANCH_MAIN);
+	const BfIceMetadata *history = old;
 	const char *why;
 	BfIceFork fork;
 
-	BIFANG_CALL(bf_ice_fork, a, old, bf_ice_ref(old, BF_ICE_BRANCH_MAIN), next, &fork);
+	/* Only the new state has the snapshots between an archived one and the old head. */
+	if (head != NULL && bf_ice_is_restored(old, head) && bf_ice_snapshot(next, from_id) != NULL)
+		history = next;
+	BIFANG_CALL(bf_ice_fork, a, history, bf_ice_snapshot(history, from_id), next, &fork);
 	why = bifang_rollback_doubles(row->id, &fork, next->snapshots.current_id);
 	if (why == NULL)
 		why = bifang_rollback_revives(row->id, fork.returned);

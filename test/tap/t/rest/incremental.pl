@@ -17,14 +17,15 @@ sub sql { my ($sql) = @_; return $clock->sql($sql); }
 sub operation { my ($s) = @_; return $s->{summary}{operation}; }
 sub file { return decode_json(slurp_file(sql(q{SELECT replace(metadata_location, 'file://', '') FROM bifang.tables WHERE table_name = 'e'}))); }
 sub head { return sql(q{SELECT snapshot_id FROM bifang.refs('e') WHERE name = 'main'}) + 0; }
-sub load { return request('loadTable', 'NULL'); }
+sub load { my (%parameters) = @_; return request('loadTable', 'NULL', %parameters); }
 sub commit { my (%update) = @_; return request('updateTable', q{'} . encode_json({ requirements => [], updates => [ \%update ] }) . q{'}); }
 sub set_ref { my ($type, $name, $id) = @_; return commit(action => 'set-snapshot-ref', type => $type, 'ref-name' => $name, 'snapshot-id' => $id + 0); }
 
 sub request
 {
-	my ($operation, $body) = @_;
-	my $answer = sql("SELECT convert_from(answer, 'UTF8') FROM bifang.rest_request('lake', '$operation', '$table', $body)");
+	my ($operation, $body, %more) = @_;
+	my $parameters = encode_json({ %{ decode_json($table) }, %more });
+	my $answer = sql("SELECT convert_from(answer, 'UTF8') FROM bifang.rest_request('lake', '$operation', '$parameters', $body)");
 
 	return decode_json($answer)->{metadata} // die "$answer\n";
 }
@@ -78,8 +79,10 @@ sql(q{DROP FOREIGN TABLE t, p; CREATE FOREIGN TABLE e (id int, v int, change tex
 $clock->start_worker;
 my $untagged = flush_rounds(3, 11);
 my $tagged = flush_rounds(22, 11);
+load(client => 1, snapshots => 'all');
 flush_rounds(105, 400);
 my $loaded = load();
+is(load(client => 1)->{'current-snapshot-id'}, $tagged->{id}, "a long statement's refresh repeats a load whose snapshot is archived");
 is(read_from($tagged, file()), 'error', 'the metadata file stays short');
 cmp_ok(sql(q{SELECT count(*) FROM bifang.snapshots('e') WHERE summary ? 'bifang.covered'}), '<', 20, 'and so does the private branch');
 is(read_from($untagged, $loaded), 'all', 'a load has the history of more than an hour');
@@ -123,6 +126,25 @@ my $served = q{SELECT count(*) > 100 FROM bifang.archived_snapshot WHERE kept_un
 my $before = sql($served);
 skip_flushes(30_000);
 is($before . sql($served), 'tf', 'a forgotten tag does not hold the history for ever');
+
+# Returns an archived snapshot that follows an update. The given statement and inserts come after it.
+sub archived_before
+{
+	my ($statement) = @_;
+	my $id = flush_rounds(2, 0)->{id};
+	my $flush = "INSERT INTO e (id) VALUES (-1); CALL bifang.rest_flush('lake', '$table');";
+
+	sql($flush x 5 . "$statement;" . $flush x 5);
+	for my $seconds (1000, 3700) { $clock->pass_time($seconds); sql($flush x 5) }
+	die "snapshot $id is not archived\n" if grep { $_->{'snapshot-id'} == $id } @{ file()->{snapshots} };
+	return $id;
+}
+my $target = archived_before('SELECT');
+my $rows = sql('SELECT count(*) FROM e');
+set_ref(branch => 'main', $target);
+is(sql('SELECT count(*) FROM e'), $rows, 'an update before an archived snapshot does not hinder a rollback to it');
+flush_rounds(1, 0);
+ok(set_ref(tag => 'job', archived_before('ALTER TABLE e ALTER v TYPE text')), "an archived snapshot can be tagged after a column's type has changed");
 is(sql(q{SELECT kind, error FROM bifang.jobs WHERE error IS NOT NULL; SELECT * FROM bifang.check() WHERE severity <> 'notice'}), q{}, 'no job has failed');
 $clock->finish;
 done_testing();
