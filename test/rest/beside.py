@@ -124,6 +124,10 @@ def orders(engine: Engine) -> None:
     check("an insert beside a table's first flush", commit_after(engine, table, "insert", 1, first_flush), None)
     change_twin(table, "insert", 1)
     compare(engine, table, "after it")
+    if is_duckdb:
+        error = commit_after(engine, table, "update", 1, on_both(table, "TRUNCATE {t}"))
+        check("an update conflicts with an unflushed TRUNCATE", "PostgreSQL" in (error or ""), True)
+        compare(engine, table, "after that")
 
 
 # ---- beside ----

@@ -24,6 +24,7 @@
 #include "iceberg/table/columns.h"
 #include "iceberg/table/history.h"
 #include "iceberg/table/late_files.h"
+#include "iceberg/table/other_commits.h"
 #include "lake/maintain/commit_marker.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/changes/deleted.h"
@@ -98,6 +99,19 @@ truncates_single_rows(const BifangFollowed *followed)
 	return false;
 }
 
+/* The new versions of rows that an engine updates by their positions would outlive a TRUNCATE. */
+static bool
+updates_truncated_rows(BfIceOtherCommits commit, const List *pending)
+{
+	if (!commit.updates || commit.replaces || bf_ice_removes_files(commit.culprit) ||
+		bf_ice_summary(commit.culprit, "added-equality-deletes") != NULL)
+		return false;
+	bifang_foreach (const BifangChange, c, pending)
+		if (c->kind == BIFANG_CHANGE_TRUNCATE && c->source.file != NULL && !bf_change_drops_file(c))
+			return true;
+	return false;
+}
+
 /* False: the commit conflicts with a pending change. */
 static bool
 follow_commit(BfStore *store, int64 table_id, const char *old_path, const char *new_path)
@@ -122,7 +136,9 @@ follow_commit(BfStore *store, int64 table_id, const char *old_path, const char *
 	in.snap = RegisterSnapshot(GetLatestSnapshot());
 	in.changes = bifang_changes_pending(table_id, in.snap, false);
 	followed = bifang_follow(&in);
-	fits = followed.conflict == NULL && !truncates_single_rows(&followed);
+	fits =
+		followed.conflict == NULL && !truncates_single_rows(&followed) &&
+		!updates_truncated_rows(bf_ice_others_since(in.lake->table->metadata, in.seen), in.changes);
 	if (fits)
 		(void) bifang_store_displaced_rows(in.lake, &followed);
 	UnregisterSnapshot(in.snap);
