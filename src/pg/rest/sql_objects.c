@@ -16,6 +16,7 @@
 #include "pg/catalog/work/warnings.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/ddl/tables/automatic.h"
+#include "pg/ddl/tables/lifecycle.h"
 #include "pg/ddl/tables/key_name.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/tables/primary_key.h"
