@@ -19,6 +19,8 @@
 #include "pg/catalog/key/key.h"
 #include "pg/catalog/rows/release.h"
 #include "pg/catalog/tables/engine_changes.h"
+#include "pg/catalog/work/warnings.h"
+#include "pg/convert/out.h"
 #include "pg/ddl/columns/follow_type.h"
 #include "pg/ddl/columns/noted.h"
 #include "pg/ddl/columns/repeated.h"
@@ -53,8 +55,9 @@ typedef struct Following
 	BifangLakeTable row;
 	const BfSchema *before; /* NULL: the lake table is new */
 	const BfSchema *after;
-	List *columns; /* Column * */
-	bool adds;	   /* the table gets new columns */
+	List *columns;		   /* Column * */
+	bool adds;			   /* the table gets new columns */
+	const Column *retyped; /* for retype_column() */
 } Following;
 
 /* Comparing ------------------------------------------------------------------------------------ */
@@ -223,6 +226,45 @@ record(const Column *c, char kind, const char *new_name)
 													NameStr(c->att->attname), new_name});
 }
 
+typedef struct Step
+{
+	void (*run)(Following *f);
+	Following *following;
+} Step;
+
+static void
+run_step(void *arg)
+{
+	const Step *step = arg;
+
+	step->run(step->following);
+}
+
+#define STEP_HINT "Make the same change in PostgreSQL, in the parent table or without the view."
+
+/* Runs a step without which the table stays readable. If a view, a parent or the like forbids it,
+ * the table gets a warning and the result is false. */
+static bool
+try_step(Following *f, void (*run)(Following *f))
+{
+	ErrorData *error = bifang_attempt(run_step, &(Step){run, f});
+	const char *message;
+
+	if (error == NULL)
+		return true;
+	if (error->sqlerrcode != ERRCODE_FEATURE_NOT_SUPPORTED &&
+		error->sqlerrcode != ERRCODE_WRONG_OBJECT_TYPE &&
+		error->sqlerrcode != ERRCODE_INVALID_TABLE_DEFINITION &&
+		error->sqlerrcode != ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST)
+		ReThrowError(error);
+	message = psprintf("table \"%s\" has not followed a change of its lake table's columns: %s",
+					   get_rel_name(f->relid), error->message);
+	bifang_warning_store(f->row.id, message, STEP_HINT);
+	CommandCounterIncrement();
+	ereport(WARNING, (errmsg("%s", message), errhint(STEP_HINT)));
+	return false;
+}
+
 /* As in SQL, only a key that a statement has declared goes with its column. The key of an engine's
  * table counts as declared. */
 static void
@@ -286,7 +328,7 @@ unused_name(const Following *f, const BfField *field)
 /* A column with a name of its own keeps that. Columns can exchange their names, so a column whose
  * name stays in use gets an unused one first. */
 static void
-rename_columns(const Following *f)
+rename_columns(Following *f)
 {
 	List *renamed = NIL;
 
@@ -338,6 +380,38 @@ add_column(Following *f, const BfField *field)
 				   NULL, field);
 	record(c, BIFANG_ENGINE_ADDED, NULL);
 	f->columns = lappend(f->columns, c);
+}
+
+static void
+add_columns(Following *f)
+{
+	Following wider = *f;
+
+	/* An error must leave the list as it is. */
+	wider.columns = list_copy(f->columns);
+	for (int32 i = 0; f->adds && i < f->after->n_fields; i++)
+		if (is_new_field(f, &f->after->fields[i]))
+			add_column(&wider, &f->after->fields[i]);
+	f->columns = wider.columns;
+}
+
+static void
+retype_column(Following *f)
+{
+	bifang_follow_type(f->retyped->att, f->retyped->old, f->retyped->field, f->adds);
+}
+
+static void
+retype_columns(Following *f)
+{
+	bifang_foreach (const Column, c, f->columns)
+	{
+		f->retyped = c;
+		if (bifang_out_can_read(c->field, c->att->atttypid, c->att->atttypmod))
+			(void) try_step(f, retype_column);
+		else
+			retype_column(f);
+	}
 }
 
 static bool
@@ -404,14 +478,21 @@ follow_default(const Column *c)
 
 /* The table ------------------------------------------------------------------------------------ */
 
-/* Other tables depend on these columns in ways that PostgreSQL does not know of. */
 static void
-check_independent(Oid relid)
+refuse_mirror(Oid relid)
 {
 	if (bifang_is_mirror(relid))
 		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 						errmsg("cannot change the columns of mirror \"%s\"", get_rel_name(relid)),
 						errhint("Alter the mirror's source.")));
+}
+
+/* The lake table of a child would not get the change. */
+static void
+refuse_parent(Following *f)
+{
+	const Oid relid = f->relid;
+
 	bifang_foreach_oid (child, find_all_inheritors(relid, NoLock, NULL))
 		if (child != relid && bifang_columns_reach_lake(child))
 			ereport(ERROR, (errcode(ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST),
@@ -430,13 +511,15 @@ alter_columns(Following *f)
 			  (owner == GetUserId() || owner == bifang_relation_owner(bifang_main_table(&f->row)));
 	bifang_foreach (FormData_pg_attribute, att, attributes_of(f->relid))
 		pair_column(f, att);
+	bifang_foreach (const Column, c, f->before != NULL ? f->columns : NIL)
+		if (c->field == NULL)
+			refuse_parent(f);
+	if (f->before != NULL && !try_step(f, refuse_parent))
+		return;
 	drop_columns(f);
-	rename_columns(f);
-	bifang_foreach (const Column, c, f->columns)
-		bifang_follow_type(c->att, c->old, c->field, f->adds);
-	for (int32 i = 0; f->adds && i < f->after->n_fields; i++)
-		if (is_new_field(f, &f->after->fields[i]))
-			add_column(f, &f->after->fields[i]);
+	(void) try_step(f, rename_columns);
+	retype_columns(f);
+	(void) try_step(f, add_columns);
 	bifang_layout_renew_options(f->relid);
 	bifang_foreach (const Column, c, f->columns)
 	{
@@ -502,7 +585,7 @@ bifang_follow_columns(Oid relid, const BfIceMetadata *before, const BfIceMetadat
 	if (!follows(relid) || !bifang_find_bound(relid, &f.options, &f.row))
 		return;
 	if (alters && before != NULL)
-		check_independent(relid);
+		refuse_mirror(relid);
 	if (alters)
 		alter_columns(&f);
 	/* DuckDB leaves all comments out of a schema that it changes. */

@@ -92,7 +92,12 @@ app(q{CREATE FOREIGN TABLE d (id int, v int) SERVER lake OPTIONS (primary_key 'i
 like(alter('d', v => undef, w => {}), qr/^400.*depend/x, 'a view keeps its column');
 like(alter('d', id => undef), qr/^400.*primary\ key/x, 'so does the option primary_key');
 is(join(' ', map { $_->{name} } fields(metadata('d'))), 'id v', 'the lake table stays as it was');
-like(alter('part', w => {}), qr/^400.*partition/x, "a partition keeps its parent's columns");
+is(alter('part', id => { name => 'i', type => 'long' }, w => {}) . columns('part'), '200id integer', "a partition keeps its parent's columns");
+is(app(q{INSERT INTO parent VALUES (1); ALTER TABLE parent RENAME id TO i; ALTER TABLE parent ADD w text; UPDATE parent SET w = 'w' RETURNING *}), '1|w', 'until the parent changes');
+like(alter('part', w => undef), qr/^400.*inherited/x, 'and cannot lose one');
+app(q{CREATE TABLE wide (v int) USING bifang; INSERT INTO wide VALUES (1); CREATE VIEW on_wide AS TABLE wide});
+is(alter('wide', v => { type => 'long' }, w => {}) . columns('wide') . app('TABLE on_wide'), '200v integer, w text1', 'a column below a view keeps its type, and the rest follows');
+like(sql(q{SELECT warnings FROM bifang.lag WHERE table_name = 'wide'}), qr/used\ by\ a\ view/x, 'with a warning');
 
 sql(q{BEGIN; INSERT INTO d VALUES (1, 1); PREPARE TRANSACTION 'writer'});
 my $body = encode_json({ requirements => [], updates => [schema_with('d', w => {})] });
