@@ -58,6 +58,9 @@ def columns(engine: Engine) -> None:
             check(statement.format(t=table), engine.run(statement.format(t=table)).get("error"), None)
     check("SQL has the new columns", sql(f"UPDATE {table} SET v = 'v', id = 5e9 WHERE id = 1 RETURNING *"), [(5 * 10**9, 2, "v")])
     check("and the comment", sql("SELECT col_description(%s::regclass, 2)", table), [("kept",)])
+    path = sql("SELECT metadata_location FROM bifang.iceberg_tables WHERE table_name = %s", table)[0][0]
+    schema = sql("SELECT pg_read_file(%s)::json -> 'schemas' -> -1", path.removeprefix("file://"))[0][0]
+    check("engines keep the key and the comment", (schema.get("identifier-field-ids"), schema["fields"][1].get("doc")), ([1], "kept"))
     check_table(table)
 
 

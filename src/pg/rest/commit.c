@@ -9,6 +9,7 @@
 
 #include "miscadmin.h"
 
+#include "iceberg/serve/bare_schema.h"
 #include "iceberg/serve/serve.h"
 #include "iceberg/serve/validate.h"
 #include "iceberg/table/table.h"
@@ -256,6 +257,8 @@ try_commit(BifangRest *r, Commit *c)
 	BfStatus status;
 
 	bifang_rest_require(r, t, BIFANG_REST_WRITE, "write to");
+	if (json_is_true(json_object_get(r->parameters, "bareSchemas")))
+		BIFANG_CALL(bf_ice_serve_complete_schemas, base, json_object_get(c->request, "updates"));
 	updated = apply_request(r, t, base, c);
 	c->metadata = updated.metadata;
 	c->table_id = row->id;

@@ -404,8 +404,8 @@ run(BfiExchange *x, BfError *err)
 	else if (kind == BF_API_LOAD)
 		return begin_load(x, err);
 	else
-		return submit_operation(x, kind == BF_API_READ ? BFI_CALL_READ : BFI_CALL_CHANGE, "", wake,
-								err);
+		return submit_operation(x, kind == BF_API_READ ? BFI_CALL_READ : BFI_CALL_CHANGE,
+								is_duckdb(x) ? ",\"bareSchemas\":true" : "", wake, err);
 	return BF_OK;
 }
 
