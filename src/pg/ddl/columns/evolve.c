@@ -32,6 +32,7 @@
 #include "pg/ddl/columns/repeated.h"
 #include "pg/ddl/columns/retype.h"
 #include "pg/ddl/columns/rewrite.h"
+#include "pg/ddl/columns/sibling.h"
 #include "pg/ddl/options/alter_branch.h"
 #include "pg/ddl/tables/comments.h"
 #include "pg/ddl/tables/primary_key.h"
@@ -682,9 +683,17 @@ bifang_on_alter_columns(PG_FUNCTION_ARGS)
 	}
 	else if (follows)
 	{
+		List *siblings = NIL;
+
 		bifang_foreach (BifangNotedColumns, before, bifang_columns_before(trigger->parsetree))
+		{
+			siblings =
+				lappend(siblings, bifang_sibling_note(before->relid, before->rewrite != NULL));
 			change_table(trigger->parsetree, before);
+		}
 		follow_options(trigger);
+		for (int i = 0; i < list_length(siblings); i++)
+			bifang_sibling_follow(list_nth(siblings, i));
 	}
 	PG_RETURN_NULL();
 }

@@ -11,6 +11,7 @@
 #include "iceberg/commit/commit_thin.h"
 #include "iceberg/spec/shared.h"
 #include "pg/ddl/options/table_options.h"
+#include "pg/ddl/tables/automatic.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/server/lists.h"
 
@@ -59,7 +60,7 @@ bifang_column_other_user(const BifangTable *t, const BfField *field)
 {
 	bifang_foreach_oid (relid, bifang_bound_tables(&t->row))
 		if (relid != t->options.relid && shows_present(relid) &&
-			has_column(relid, t->ice->schema, field))
+			has_column(relid, t->ice->schema, field) && !bifang_automatic_is_unused(relid))
 			return relid;
 	return InvalidOid;
 }
