@@ -259,6 +259,12 @@ COMMENT ON COLUMN bifang.lag.alert IS 'NULL if all is well, else stopped, starve
 
 -- Tables of engines -------------------------------------------------------------------------------
 
+ALTER TABLE bifang.dropped_table ADD keeps_files boolean NOT NULL DEFAULT false;
+
+CREATE TABLE bifang.created_table (table_id bigint PRIMARY KEY) USING heap;
+COMMENT ON TABLE bifang.created_table IS 'The lake tables that this database has created since version 0.6. An engine''s drop deletes their files without a purge.';
+REVOKE ALL ON bifang.created_table FROM PUBLIC;
+
 CREATE TABLE bifang.former_name (
 	catalog_name text NOT NULL,
 	namespace text NOT NULL,
@@ -281,7 +287,7 @@ REVOKE ALL ON bifang.former_name FROM PUBLIC;
 CREATE FUNCTION bifang.on_declaration() RETURNS event_trigger
 	LANGUAGE C AS 'MODULE_PATHNAME', 'bifang_on_declaration';
 COMMENT ON FUNCTION bifang.on_declaration() IS 'Lets a statement declare a schema or a foreign table that the REST catalog has created.';
-CREATE EVENT TRIGGER bifang_on_declaration_start ON ddl_command_start WHEN TAG IN ('CREATE SCHEMA', 'CREATE FOREIGN TABLE', 'IMPORT FOREIGN SCHEMA')
+CREATE EVENT TRIGGER bifang_on_declaration_start ON ddl_command_start WHEN TAG IN ('CREATE SCHEMA', 'CREATE FOREIGN TABLE', 'DROP FOREIGN TABLE', 'IMPORT FOREIGN SCHEMA')
 	EXECUTE FUNCTION bifang.on_declaration();
 COMMENT ON EVENT TRIGGER bifang_on_declaration_start IS 'Hands an automatic schema or table over to the statement.';
 ALTER EVENT TRIGGER bifang_on_declaration_start ENABLE ALWAYS;

@@ -15,13 +15,15 @@
 static const Size columns[] = {AT(table.id),	  AT(table.uuid),
 							   AT(table.catalog), AT(table.ns),
 							   AT(table.name),	  AT(table.metadata_location) | BIFANG_AS_PATH,
-							   AT(dropped_at)};
-static const BifangFields fields = BIFANG_FIELDS("dropped_table", BifangDropped, AT(row), columns);
+							   AT(dropped_at),	  AT(keeps_files)};
+static const BifangFields fields = {"dropped_table", sizeof(BifangDropped),
+									AT(row),		 lengthof(columns),
+									columns,		 lengthof(columns) - 1};
 
 void
-bifang_dropped_insert(const BifangLakeTable *t)
+bifang_dropped_insert(const BifangLakeTable *t, bool keeps_files)
 {
-	bifang_fields_insert(&fields, &(BifangDropped){*t, GetCurrentTimestamp()});
+	bifang_fields_insert(&fields, &(BifangDropped){*t, GetCurrentTimestamp(), keeps_files});
 }
 
 List *

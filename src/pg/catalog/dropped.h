@@ -17,10 +17,11 @@ typedef struct BifangDropped
 {
 	BifangLakeTable table; /* the table's catalog row at the time of the drop */
 	TimestampTz dropped_at;
+	bool keeps_files; /* garbage removal deletes only this row */
 	ItemPointerData row;
 } BifangDropped;
 
-extern void bifang_dropped_insert(const BifangLakeTable *t);
+extern void bifang_dropped_insert(const BifangLakeTable *t, bool keeps_files);
 /* Returns all dropped tables (BifangDropped *). Before ALTER EXTENSION UPDATE there are none. */
 extern List *bifang_dropped_tables(void);
 /* Returns the most recently dropped table of this name, or NULL. */

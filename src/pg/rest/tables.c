@@ -17,7 +17,9 @@
 #include "iceberg/serve/serve.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/store/access.h"
+#include "pg/catalog/tables/created.h"
 #include "pg/ddl/tables/automatic.h"
+#include "pg/ddl/tables/drop.h"
 #include "pg/ddl/tables/lifecycle.h"
 #include "pg/rest/sql_objects.h"
 #include "pg/rest/successors.h"
@@ -162,11 +164,11 @@ open_to_remove(BifangRest *r, BifangName name, const char *action, LOCKMODE othe
 }
 
 /*
- * True if garbage removal is to take the table's files after its drop. With gc.enabled off, a table
- * says that others need its files.
+ * True if the table is dropped as a managed one. With gc.enabled off, a table says that others need
+ * its files.
  */
 static bool
-loses_files(const BifangTable *t)
+is_undoable(const BifangTable *t)
 {
 	const bool is_managed = OidIsValid(bifang_managing_table(&t->row));
 
@@ -179,16 +181,31 @@ loses_files(const BifangTable *t)
 		   bifang_table_may_remove(t->ice, t->row.metadata_location);
 }
 
-static void
-drop_managed(void *options)
+/* Whoever has registered a table, or made it before release 0.6, counts on its files to stay. */
+static bool
+keeps_files(const BifangTable *t, bool purge)
 {
-	bifang_drop_managed(options);
+	return !purge && !bifang_created_here(t->row.id);
+}
+
+typedef struct Dropping
+{
+	const BifangTable *table;
+	bool purge;
+} Dropping;
+
+static void
+drop_undoably(void *arg)
+{
+	const Dropping *d = arg;
+
+	bifang_drop_undoably(&d->table->options, keeps_files(d->table, d->purge));
 }
 
 static void
 drop_lake_table(BifangRest *r, BifangTable *t, bool purge)
 {
-	if (!loses_files(t) || !bifang_rest_try(r, drop_managed, &t->options))
+	if (!is_undoable(t) || !bifang_rest_try(r, drop_undoably, &(Dropping){t, purge}))
 		bifang_drop_engine_table(&t->options, &t->row, purge);
 }
 
@@ -263,7 +280,7 @@ bifang_rest_drop_table(BifangRest *r)
 
 	bifang_rest_leave_name(r, t, name);
 	/* DROP TABLE would hand the files to garbage removal. */
-	if (!loses_files(&t->table))
+	if (!is_undoable(&t->table) || keeps_files(&t->table, purge))
 		drop_lake_table(r, &t->table, purge);
 	if (OidIsValid(managed) && bifang_relation_named(name) == managed &&
 		bifang_rest_may_create_in(name.ns))

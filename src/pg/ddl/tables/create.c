@@ -28,6 +28,7 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/rows/release.h"
 #include "pg/catalog/store/access.h"
+#include "pg/catalog/tables/created.h"
 #include "pg/catalog/tables/sizes.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/convert/declared.h"
@@ -422,6 +423,7 @@ bifang_enter_table(const BifangOptions *o, BifangLakeTable *row, const char *met
 	row->uuid = t->metadata->uuid;
 	bifang_add_to_catalog(row);
 	bifang_size_record(row->id, t);
+	bifang_created_record(row->id);
 	CommandCounterIncrement();
 	bifang_warn_of_embedded(t->location.found);
 	if (!marks)

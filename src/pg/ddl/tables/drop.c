@@ -19,6 +19,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/catalog/key/key.h"
+#include "pg/catalog/tables/created.h"
 #include "pg/catalog/tables/sizes.h"
 #include "pg/catalog/work/bad_records.h"
 #include "pg/catalog/cache.h"
@@ -162,6 +163,7 @@ bifang_forget_table(int64 table_id)
 {
 	bifang_key_forget(table_id);
 	bifang_size_forget(table_id);
+	bifang_created_forget(table_id);
 	bifang_suspects_forget(table_id);
 	(void) bifang_bad_records_delete(
 		&(BifangBadRecords){.table_id = table_id, .before = PG_INT64_MAX});
@@ -283,7 +285,7 @@ bifang_drop_engine_table(const BifangOptions *o, BifangLakeTable *row, bool purg
 /* DROP FOREIGN TABLE -------------------------------------------------------------------------- */
 
 void
-bifang_drop_managed(const BifangOptions *o)
+bifang_drop_undoably(const BifangOptions *o, bool keeps_files)
 {
 	BifangLakeTable row;
 	Drop d;
@@ -300,9 +302,9 @@ bifang_drop_managed(const BifangOptions *o)
 	bifang_refuse_running_insert(&row);
 	bifang_file_mode_set(d.table->location.found, o->file_mode);
 	row.uuid = d.table->metadata->uuid;
-	if (!drop_keeping_files(&d, true))
+	if (!drop_keeping_files(&d, !keeps_files))
 		return;
-	bifang_dropped_insert(&row);
+	bifang_dropped_insert(&row, keeps_files);
 	CommandCounterIncrement();
 	ereport(NOTICE,
 			(errmsg("lake table %s.%s is dropped", row.ns, row.name),
@@ -310,6 +312,12 @@ bifang_drop_managed(const BifangOptions *o)
 				 ? 0
 				 : errhint("bifang.undrop_table() brings it back until bifang.garbage_grace has "
 						   "passed.")));
+}
+
+void
+bifang_drop_managed(const BifangOptions *o)
+{
+	bifang_drop_undoably(o, false);
 }
 
 static void

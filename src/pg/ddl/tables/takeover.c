@@ -8,6 +8,7 @@
  *   CREATE FOREIGN TABLE    replaces an unused automatic table, and keeps the privileges on it.
  *   IMPORT FOREIGN SCHEMA   does the same, and skips an automatic table that is in use. A superuser
  *                           needs no ownership, so the engine keeps it and can alter the columns.
+ *   DROP FOREIGN TABLE      with IF EXISTS skips another role's automatic table.
  *
  * The role needs USAGE on the server, which opens all lake tables to it anyway. The work is done at
  * the statement's start. PostgreSQL then checks the statement's own privileges, and its error
@@ -44,6 +45,12 @@
 #include "pg/server/version.h"
 
 PG_FUNCTION_INFO_V1(bifang_on_declaration);
+
+static Oid
+schema_owner(Oid schema)
+{
+	return GetSysCacheOid1(NAMESPACEOID, Anum_pg_namespace_nspowner, ObjectIdGetDatum(schema));
+}
 
 /* Foreign tables ------------------------------------------------------------------------------- */
 
@@ -185,6 +192,23 @@ begin_import(ImportForeignSchemaStmt *import)
 	}
 }
 
+static void
+begin_drop(DropStmt *drop)
+{
+	bifang_foreach (List, name, drop->missing_ok ? list_copy(drop->objects) : NIL)
+	{
+		const Oid relid = RangeVarGetRelid(makeRangeVarFromNameList(name), NoLock, true);
+
+		if (!bifang_is_automatic(relid) || bifang_owns_relation(relid, GetUserId()) ||
+			has_privs_of_role(GetUserId(), schema_owner(get_rel_namespace(relid))) ||
+			!bifang_may_use_server(GetForeignTable(relid)->serverid, GetUserId()))
+			continue;
+		ereport(NOTICE, (errmsg("foreign table \"%s\" belongs to an engine, skipping",
+								get_rel_name(relid))));
+		drop->objects = list_delete_ptr(drop->objects, name);
+	}
+}
+
 /* Schemas -------------------------------------------------------------------------------------- */
 
 #define OF_SCHEMA                                                                           \
@@ -237,7 +261,7 @@ begin_create_schema(CreateSchemaStmt *create)
 
 	if (!OidIsValid(schema) || create->schemaElts != NIL)
 		return;
-	engine = GetSysCacheOid1(NAMESPACEOID, Anum_pg_namespace_nspowner, ObjectIdGetDatum(schema));
+	engine = schema_owner(schema);
 	owner = create->authrole != NULL ? get_rolespec_oid(create->authrole, false) : GetUserId();
 	if (!has_privs_of_role(GetUserId(), owner) || !take_schema(schema, owner))
 		return;
@@ -265,6 +289,8 @@ bifang_on_declaration(PG_FUNCTION_ARGS)
 		begin_create_schema((CreateSchemaStmt *) trigger->parsetree);
 	else if (IsA(trigger->parsetree, ImportForeignSchemaStmt))
 		begin_import((ImportForeignSchemaStmt *) trigger->parsetree);
+	else if (IsA(trigger->parsetree, DropStmt))
+		begin_drop((DropStmt *) trigger->parsetree);
 	else if (IsA(trigger->parsetree, CreateForeignTableStmt))
 		begin_create_table((const CreateForeignTableStmt *) trigger->parsetree);
 	PG_RETURN_NULL();

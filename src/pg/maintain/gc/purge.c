@@ -90,8 +90,19 @@ bifang_purge_table(const BifangLakeTable *row, const BfIceTable *t, TimestampTz 
 	queue_parts(t->location.found, dropped_at);
 }
 
-/* A table whose metadata cannot be read waits for another run, unless that file is lost and the
- * ownership marker is not. Files that are not this database's own stay, as after
+/* A client has deleted the metadata file. A missing directory may only be an unmounted disk. */
+static bool
+is_wiped(const BifangLakeTable *row, BfStatus status)
+{
+	BifangFileId id;
+
+	return status == BF_ERR_NOTFOUND &&
+		   (bf_is_uri(row->metadata_location) ||
+			bifang_file_id(bifang_parent_of(row->metadata_location), &id));
+}
+
+/* A table whose metadata cannot be read waits for another run, unless it is wiped or still has its
+ * ownership marker. Files that are not this database's own stay, as after
  * bifang.drop_table() without purge. */
 static void
 purge_dropped(void *arg)
@@ -109,11 +120,11 @@ purge_dropped(void *arg)
 	if (status == BF_ERR_NOTFOUND || status == BF_ERR_CORRUPT)
 	{
 		t = bifang_table_without_metadata(row);
-		if (bifang_table_may_remove(t, row->metadata_location))
+		if (is_wiped(row, status) || bifang_table_may_remove(t, row->metadata_location))
 			status = BF_OK;
 	}
 	if (status == BF_OK && bifang_try_lock_table(row->id, BIFANG_TABLE_DROP) &&
-		bifang_dropped_take(d) && strcmp(t->metadata->uuid, row->uuid) == 0 &&
+		bifang_dropped_take(d) && !d->keeps_files && strcmp(t->metadata->uuid, row->uuid) == 0 &&
 		bifang_table_may_remove(t, row->metadata_location))
 		bifang_purge_table(row, t, d->dropped_at);
 	bifang_arena_free(arena);

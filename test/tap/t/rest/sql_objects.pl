@@ -120,6 +120,12 @@ is(sql(q{SELECT to_regnamespace('bare')}), q{}, 'a dropped namespace is no schem
 create('m.i', 'a! b! c!');
 alter('m.i', 'a! b!');
 like(failure('INSERT INTO m.i VALUES (1, 1), (1, 1)'), qr/duplicate[ ]key/x, 'an engine drops an identifier field, and the others stay the key');
+sql(q{COMMENT ON COLUMN m.i.a IS 'kept'});
+my $stripped = { %{ schema('a! b! c') }, 'identifier-field-ids' => [] };
+$stripped->{fields}[2]{id} = 4;
+my $completed = must(updateTable => { %{ at('m.i') }, bareSchemas => \1 },
+	{ requirements => [], updates => [ { action => 'add-schema', schema => $stripped }, { action => 'set-current-schema', 'schema-id' => -1 } ] })->{metadata}{schemas}[-1];
+is_deeply([ $completed->{'identifier-field-ids'}, $completed->{fields}[0]{doc} ], [ [ 1, 2 ], 'kept' ], "DuckDB's ALTER TABLE keeps the key and the comments");
 alter('m.i', 'a b');
 is(failure('INSERT INTO m.i VALUES (1, 1), (1, 1)'), q{}, 'the key ends with the identifier fields');
 drop('m.i');
@@ -139,6 +145,16 @@ is(sql('TABLE on_a; SET ROLE guest; TABLE old.a'), "3|4\n3|4", 'an imported tabl
 create('old.e', 'id');
 is(sql('INSERT INTO old.e VALUES (5); DROP SCHEMA old CASCADE; CREATE SCHEMA old; IMPORT FOREIGN SCHEMA old FROM SERVER lake INTO old; TABLE old.e') . tables('old'),
 	'5a b c d e', 'DROP SCHEMA keeps the rows of an automatic table');
+
+sql('GRANT ALL ON SCHEMA old TO engine, admin');
+create('old.f', 'id');
+is(failure('SET ROLE admin; DROP FOREIGN TABLE IF EXISTS old.f; IMPORT FOREIGN SCHEMA old LIMIT TO (f) FROM SERVER lake INTO old'), q{}, 'DROP IF EXISTS can precede the first IMPORT');
+create('m.g', 'id! a b c');
+sql(q{INSERT INTO m.g VALUES (1, 2, 3, 4); SET ROLE admin; IMPORT FOREIGN SCHEMA m LIMIT TO (g) FROM SERVER lake INTO old});
+is(failure(q{SET ROLE admin; ALTER TABLE old.g DROP a; ALTER TABLE old.g ADD a int; ALTER TABLE old.g RENAME b TO d; ALTER TABLE old.g ALTER c TYPE text USING c || 'x'}),
+	q{}, 'an imported table changes the columns beside an automatic one');
+is(sql('SET ROLE reader; SELECT to_json(g) FROM m.g'), '{"id":1,"d":3,"c":"4x","a":null}', 'which follows');
+drop('m.g');
 
 # Drop and create
 sql(q{SET ROLE engine; CREATE FOREIGN TABLE m.k (id int, v int) SERVER lake OPTIONS (managed 'true', primary_key 'id'); GRANT SELECT ON m.k TO guest;
@@ -226,5 +242,22 @@ ok(sweep(), 'garbage removal ends');
 is(sql('TABLE m.wiped; TABLE m.dropped; TABLE m.purged; TABLE m.r2'), "2\n2\n2\n7", 'it spares the new tables, and a registered one');
 is_deeply([ grep { -e } keys %gone ], [], 'the old files are gone');
 is(sql(q{SELECT 'file://' || path FROM bifang.leftovers()}), $shared, 'only a table with gc.enabled off keeps its files');
+
+my $registered = must(loadTable => at('m.r2'))->{'metadata-location'};
+drop('m.r2');
+is(sql('SELECT table_name FROM bifang.dropped_tables'), 'r2', 'the drop of a registered table can be undone');
+sweep();
+ask(registerTable => at('m.r2'), { 'metadata-location' => $registered });
+is(($node->psql('postgres', 'TABLE m.r2'))[1], 7, 'and its files stay for good');
+drop('m.wiped');
+unlink files_in("$warehouse/m/wiped");
+sql('SET bifang.garbage_grace = 0; SELECT bifang.remove_garbage()');
+is(sql('TABLE bifang.dropped_tables'), q{}, 'a dropped table is forgotten if a client has deleted its files');
+
+# Dumps
+my $dump = $node->basedir . '/dump.sql';
+$node->command_ok([ qw(pg_dump -f), $dump, 'postgres' ], 'a dump');
+sql('CREATE DATABASE copy');
+is($node->safe_psql('copy', "\\o /dev/null\n\\i $dump\n\\o\nSET ROLE reader; TABLE m.dropped"), 2, 'restores an automatic table with its grants');
 
 done_testing();
