@@ -19,7 +19,6 @@
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/created.h"
 #include "pg/ddl/tables/automatic.h"
-#include "pg/ddl/tables/drop.h"
 #include "pg/ddl/tables/lifecycle.h"
 #include "pg/rest/sql_objects.h"
 #include "pg/rest/successors.h"
@@ -199,7 +198,7 @@ drop_undoably(void *arg)
 {
 	const Dropping *d = arg;
 
-	bifang_drop_undoably(&d->table->options, keeps_files(d->table, d->purge));
+	bifang_drop_managed(&d->table->options, keeps_files(d->table, d->purge));
 }
 
 static void

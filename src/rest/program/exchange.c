@@ -86,6 +86,8 @@ submit_operation(BfiExchange *x, BfiCallKind kind, const char *more, void (*done
 {
 	const char *parameters;
 
+	if (x->request.members[0] == '\0' && more[0] == ',')
+		more++;
 	BF_TRY_PTR(x->arena, parameters, bf_arena_printf(x->arena, "{%s%s}", x->request.members, more),
 			   err);
 	submit(x, kind, x->request.route->operation, parameters, done);

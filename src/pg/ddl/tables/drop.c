@@ -285,7 +285,7 @@ bifang_drop_engine_table(const BifangOptions *o, BifangLakeTable *row, bool purg
 /* DROP FOREIGN TABLE -------------------------------------------------------------------------- */
 
 void
-bifang_drop_undoably(const BifangOptions *o, bool keeps_files)
+bifang_drop_managed(const BifangOptions *o, bool keeps_files)
 {
 	BifangLakeTable row;
 	Drop d;
@@ -312,12 +312,6 @@ bifang_drop_undoably(const BifangOptions *o, bool keeps_files)
 				 ? 0
 				 : errhint("bifang.undrop_table() brings it back until bifang.garbage_grace has "
 						   "passed.")));
-}
-
-void
-bifang_drop_managed(const BifangOptions *o)
-{
-	bifang_drop_undoably(o, false);
 }
 
 static void
@@ -347,7 +341,7 @@ bifang_follow_drop(Oid relid, bool by_drop_table)
 	is_restored = bifang_restored_table_note(&row, bifang_owns_lake_table(relid));
 	if (!is_restored && bifang_owns_lake_table(relid) &&
 		(by_drop_table || !bifang_is_automatic(relid)))
-		bifang_drop_managed(&o);
+		bifang_drop_managed(&o, false);
 	else if (is_restored || bifang_table_is_managed(&o))
 		tell_kept(relid, &row);
 }

@@ -13,8 +13,6 @@
 extern void bifang_remove_from_catalog(const BifangLakeTable *row);
 /* Deletes the table's key, bad records and warnings. */
 extern void bifang_forget_table(int64 table_id);
-/* Drops a lake table so that bifang.undrop_table() can bring it back for bifang.garbage_grace. */
-extern void bifang_drop_undoably(const BifangOptions *o, bool keeps_files);
 /*
  * Drops the lake table of a managed foreign table; the lake table stays, with a NOTICE, for any
  * other writable table and during a restore. That of an automatic table goes only `by_drop_table`.

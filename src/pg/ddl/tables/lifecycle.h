@@ -38,8 +38,8 @@ extern void bifang_rename_lake_table(const BifangOptions *o, BifangLakeTable *ro
  */
 extern void bifang_drop_engine_table(const BifangOptions *o, BifangLakeTable *row, bool purge);
 
-/* Drops a managed table's lake table as DROP TABLE does: its files are purged later. */
-extern void bifang_drop_managed(const BifangOptions *o);
+/* Drops a managed table's lake table as DROP TABLE does, so that it can be undropped. */
+extern void bifang_drop_managed(const BifangOptions *o, bool keeps_files);
 
 /* Gives a foreign table's columns the field ids that their names have in the schema, or none. */
 extern void bifang_bind_by_names_that_exist(Oid relid, const BfSchema *schema);

@@ -206,7 +206,7 @@ set_aside(const BifangLakeTable *kept, const List *tables)
 
 			bifang_table_check_owner(relid);
 			bifang_options_get(relid, &o);
-			bifang_drop_managed(&o);
+			bifang_drop_managed(&o, false);
 			is_dropped = true;
 		}
 	ereport(WARNING,
