@@ -614,6 +614,8 @@ choose(Thinning *t)
 	(void) bf_ice_expiry(t->metadata, &rule);
 	t->age_ms = age_of_rule(t);
 	keep_referenced(t);
+	if (uses_archive(t) && t->main.n > 0)
+		t->main.nodes[0]->kept = true;
 	keep_rollback_targets(t);
 	keep_asked(t);
 	keep_fixed(t);

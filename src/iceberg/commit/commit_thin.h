@@ -35,6 +35,7 @@
  *     BF_ICE_RECENT_SNAPSHOTS. All others are kept.
  *   - Every other thinned snapshot of main is archived while it is within the horizon of
  *     incremental readers. So is one after a tag, once the tag is 500 flushes behind.
+ *   - Main's oldest snapshot is kept, because archived snapshots before it count as expired.
  *
  * A kept snapshot keeps its real parent-snapshot-id, which then names no snapshot, as after an
  * expiry. An engine that needs an unbroken history therefore fails instead of missing a commit.

@@ -19,7 +19,7 @@ pass(BfIceLineage *l, const BfIceArchived *s)
 {
 	l->wanted_id = s->parent_id;
 	l->passed_sequence = s->sequence_number;
-	if (s->parent_id == -1)
+	if (s->sequence_number == l->oldest_sequence)
 		l->barrier_sequence = 0;
 	if (!s->is_barrier)
 		return;

@@ -9,6 +9,7 @@
 
 #include "miscadmin.h"
 
+#include "iceberg/table/history.h"
 #include "pg/catalog/tables/archive.h"
 #include "pg/server/error.h"
 
@@ -38,8 +39,34 @@ bifang_rest_lineage(BfArena *a, int64 table_id, const BfIceMetadata *m)
 	return walk(a, table_id, m, bf_ice_horizon(m));
 }
 
-/* Returns the lowest sequence number of the archived snapshots whose ids are in `json`, or
- * PG_INT64_MAX. `key` is the member that has `json`. */
+/* True if the gap after a snapshot of the metadata ends with archived snapshots. */
+static bool
+precedes_archived(int64 table_id, const BfIceMetadata *m, int64 id)
+{
+	const BfIceSince since = bf_ice_since(m, BF_ICE_BRANCH_MAIN, id);
+
+	return since.whole && since.n > 0 && since.oldest->parent_id != id &&
+		   bifang_archive_by_id(table_id, since.oldest->parent_id, NULL) != NULL;
+}
+
+/*
+ * Returns the sequence number from which a request that names this snapshot needs the archive, or
+ * PG_INT64_MAX. Archived snapshots before main's oldest one count as expired, so an expiry also
+ * needs those that follow a removed snapshot.
+ */
+static int64
+needed_from(int64 table_id, const BfIceMetadata *m, int64 id, bool expires)
+{
+	const BfIceSnapshot *s = bf_ice_snapshot(m, id);
+	const BfIceArchived *found;
+
+	if (s != NULL)
+		return expires && precedes_archived(table_id, m, id) ? s->sequence_number : PG_INT64_MAX;
+	found = bifang_archive_by_id(table_id, id, NULL);
+	return found != NULL ? found->sequence_number : PG_INT64_MAX;
+}
+
+/* Returns the lowest needed_from() of the ids in `json`. `key` is the member that has `json`. */
 static int64
 oldest_named(int64 table_id, const BfIceMetadata *m, const char *key, json_t *json)
 {
@@ -49,13 +76,8 @@ oldest_named(int64 table_id, const BfIceMetadata *m, const char *key, json_t *js
 
 	check_stack_depth();
 	CHECK_FOR_INTERRUPTS();
-	if (json_is_integer(json) && strstr(key, "snapshot-id") != NULL &&
-		bf_ice_snapshot(m, json_integer_value(json)) == NULL)
-	{
-		const BfIceArchived *found = bifang_archive_by_id(table_id, json_integer_value(json), NULL);
-
-		return found != NULL ? found->sequence_number : oldest;
-	}
+	if (json_is_integer(json) && strstr(key, "snapshot-id") != NULL)
+		return needed_from(table_id, m, json_integer_value(json), strcmp(key, "snapshot-ids") == 0);
 	for (size_t i = 0; i < json_array_size(json); i++)
 	{
 		const int64 named = oldest_named(table_id, m, key, json_array_get(json, i));
@@ -77,6 +99,8 @@ bifang_rest_restore(BfArena *a, int64 table_id, const json_t *request, const BfI
 	BfIceHorizon horizon = bf_ice_horizon(*base);
 	const BfIceLineage *l;
 
+	if (bifang_archive_from(table_id, 0, NULL) == NULL)
+		return NULL;
 	horizon.ms = PG_INT64_MAX;
 	horizon.held_sequence = oldest_named(table_id, *base, "", unconstify(json_t *, request));
 	l = horizon.held_sequence != PG_INT64_MAX ? walk(a, table_id, *base, horizon) : NULL;

@@ -145,6 +145,23 @@ set_ref(branch => 'main', $target);
 is(sql('SELECT count(*) FROM e'), $rows, 'an update before an archived snapshot does not hinder a rollback to it');
 flush_rounds(1, 0);
 ok(set_ref(tag => 'job', archived_before('ALTER TABLE e ALTER v TYPE text')), "an archived snapshot can be tagged after a column's type has changed");
+
+# Each expiry takes a few old snapshots of a new table, whose next ones are archived before or afterwards.
+sql(q{DROP FOREIGN TABLE e; SELECT bifang.drop_table('lake', 'public', 'e'); CREATE FOREIGN TABLE e (id int, v int) SERVER lake;
+	INSERT INTO e VALUES (0, 0); SELECT FROM bifang.flush('e')});
+my $reader = flush_rounds(6, 0);
+sql(q{SELECT bifang.expire('e', interval '0', 11)});
+flush_rounds(100, 0);
+is(read_from($reader, load()), 'all', 'the snapshots that bifang.expire() has left stay');
+for my $n (1, 1, 1, 3)
+{
+	my @ids = map { $_->{'snapshot-id'} + 0 } ancestors(load());
+
+	commit(action => 'remove-snapshots', 'snapshot-ids' => [ splice @ids, 0, $n ]);
+	flush_rounds(2, 0);
+	is((ancestors(load()))[0]{'snapshot-id'}, $ids[0], "an engine's expiry of the oldest $n takes no other snapshot");
+}
+is(read_from($reader, load()) . q{ } . read_from($reader, file()), 'all error', 'and a stream goes on through the archive');
 is(sql(q{SELECT kind, error FROM bifang.jobs WHERE error IS NOT NULL; SELECT * FROM bifang.check() WHERE severity <> 'notice'}), q{}, 'no job has failed');
 $clock->finish;
 done_testing();
