@@ -41,7 +41,9 @@
 #include "pg/maintain/publish.h"
 #include "pg/outside/attach.h"
 #include "pg/server/attempt.h"
+#include "pg/server/error.h"
 #include "pg/server/files.h"
+#include "pg/server/host.h"
 #include "pg/table/write/modify.h"
 #include "pg/table/owner/owner.h"
 #include "pg/table/owner/witness.h"
@@ -346,6 +348,27 @@ bifang_follow_drop(Oid relid, bool by_drop_table)
 		tell_kept(relid, &row);
 }
 
+/* Spark's DROP TABLE PURGE deletes the files itself, and tells the catalog of no purge. */
+static void
+refuse_wiped(const BifangLakeTable *row)
+{
+	BfArena *arena = bifang_arena(CurrentMemoryContext, "dropped table", BIFANG_ARENA_MAX_METADATA);
+	BfIceTable *t;
+	BfError err = {0};
+	const BfStatus status =
+		bf_ice_load(arena, bifang_store_of_row(row), row->metadata_location, NULL, &t, &err);
+
+	if (status == BF_ERR_CANCEL)
+		bifang_report(&err);
+	if (status == BF_ERR_NOTFOUND)
+		ereport(ERROR,
+				(errcode(ERRCODE_UNDEFINED_FILE),
+				 errmsg("files of lake table %s.%s have been deleted", row->ns, row->name),
+				 errdetail("Its metadata file \"%s\" does not exist.", row->metadata_location),
+				 errhint("Restore the table's files from a backup, and try again.")));
+	bifang_arena_free(arena);
+}
+
 Datum
 bifang_undrop_table(PG_FUNCTION_ARGS)
 {
@@ -373,6 +396,7 @@ bifang_undrop_table(PG_FUNCTION_ARGS)
 				 errhint("The view bifang.dropped_tables lists the tables that can be "
 						 "brought back.")));
 	row = d->table;
+	refuse_wiped(&row);
 	(void) bifang_last_file(row.uuid); /* An older snapshot would lack rows of the log. */
 	bifang_add_to_catalog(&row);
 	bifang_witness(row.uuid, row.metadata_location);
