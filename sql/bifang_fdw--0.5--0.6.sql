@@ -279,6 +279,7 @@ CREATE TABLE bifang.former_name (
 	fields text NOT NULL,
 	dependents oid[],
 	grants text,
+	primary_key text,
 	PRIMARY KEY (catalog_name, namespace, table_name, foreign_table)
 ) USING heap;
 COMMENT ON TABLE bifang.former_name IS 'The foreign tables of lake tables that an engine has renamed or dropped, until another lake table takes the name.';

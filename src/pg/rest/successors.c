@@ -12,6 +12,7 @@
 #include "pg/catalog/rows/release.h"
 #include "pg/convert/typemap.h"
 #include "pg/ddl/columns/follow.h"
+#include "pg/ddl/tables/key_name.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/ddl/tables/automatic.h"
 #include "pg/ddl/tables/lifecycle.h"
@@ -29,6 +30,7 @@ typedef struct Former
 	const char *fields;		/* the lake table's columns; see fields_text() */
 	const char *dependents; /* as from bifang_dependents_of() */
 	const char *grants;		/* NULL unless the current role made the row */
+	const char *key;		/* the result of declared_key() */
 } Former;
 
 /* Returns a text that is equal for schemas whose columns have the same ids, names and types. */
@@ -49,7 +51,7 @@ fields_text(const BfField *fields, int32 n)
 
 /* The rows ------------------------------------------------------------------------------------- */
 
-/* A dropped foreign table leaves only privileges, which last as long as its lake table's files. */
+/* A dropped foreign table leaves its privileges and key, for as long as its lake table's files. */
 static const char forget_lapsed_sql[] =
 	"DELETE FROM bifang.former_name WHERE ctid IN (SELECT ctid FROM bifang.former_name "
 	"WHERE foreign_table NOT IN (SELECT ftrelid FROM pg_foreign_table) AND table_id NOT IN "
@@ -58,7 +60,7 @@ static const char forget_lapsed_sql[] =
 /* Inserts the row whose columns are the elements of the JSON array $1. */
 static const char insert_sql[] =
 	"INSERT INTO bifang.former_name SELECT v->>0, v->>1, v->>2, (v->>3)::bigint, (v->>4)::oid, "
-	"(v->>5)::oid, v->>6, v->>7, v->>8, v->>9, v->>10, (v->>11)::oid[], v->>12 "
+	"(v->>5)::oid, v->>6, v->>7, v->>8, v->>9, v->>10, (v->>11)::oid[], v->>12, v->>13 "
 	"FROM CAST($1 AS json) v";
 
 static void
@@ -76,7 +78,8 @@ insert_former(const BifangLakeTable *row, const Former *f)
 							f->bound_to.name,
 							f->fields,
 							f->dependents,
-							f->grants};
+							f->grants,
+							f->key};
 	StringInfoData json;
 
 	initStringInfo(&json);
@@ -96,7 +99,7 @@ insert_former(const BifangLakeTable *row, const Former *f)
 static const char take_sql[] =
 	"DELETE FROM bifang.former_name WHERE catalog_name = $1 AND namespace = $2 AND table_name = $3 "
 	"RETURNING foreign_table, sql_schema, sql_name, next_namespace, next_name, fields, "
-	"dependents, CASE WHEN role = $4::oid THEN grants END";
+	"dependents, CASE WHEN role = $4::oid THEN grants END, primary_key";
 
 static List *
 take_formers(const BifangRest *r, BifangName name)
@@ -114,10 +117,30 @@ take_formers(const BifangRest *r, BifangName name)
 					  .bound_to = {bifang_spi_text(&rows, i, 4), bifang_spi_text(&rows, i, 5)},
 					  .fields = bifang_spi_text(&rows, i, 6),
 					  .dependents = bifang_spi_text(&rows, i, 7),
-					  .grants = bifang_spi_text(&rows, i, 8)};
+					  .grants = bifang_spi_text(&rows, i, 8),
+					  .key = bifang_spi_text(&rows, i, 9)};
 		formers = lappend(formers, f);
 	}
 	return formers;
+}
+
+/* Returns the key that an automatic table takes from the identifier fields, or NULL. */
+static const char *
+engine_key(Oid relid, const BfIceTable *t)
+{
+	const BfIceIdentifier is = bf_ice_identifier(t->metadata);
+
+	return bifang_is_automatic(relid) ? bifang_key_text(&is, t->schema) : NULL;
+}
+
+/* Returns a managed table's key, or NULL if it has none or only an engine's. `t` may be NULL. */
+static const char *
+declared_key(Oid relid, const BfIceTable *t)
+{
+	if (!bifang_owns_lake_table(relid) ||
+		(t != NULL && engine_key(relid, t) != NULL && bifang_key_names(relid) == NIL))
+		return NULL;
+	return bifang_table_option(relid, "primary_key");
 }
 
 void
@@ -139,7 +162,8 @@ bifang_rest_leave_name(BifangRest *r, const BifangRestTable *t, BifangName to)
 						  .bound_to = to,
 						  .fields = fits ? fields_text(schema->fields, schema->n_fields) : "",
 						  .dependents = bifang_dependents_of(relid),
-						  .grants = bifang_owns_lake_table(relid) ? bifang_grants_of(relid) : NULL};
+						  .grants = bifang_owns_lake_table(relid) ? bifang_grants_of(relid) : NULL,
+						  .key = declared_key(relid, t->table.ice)};
 
 		insert_former(&t->table.row, &f);
 		if (fits)
@@ -168,8 +192,7 @@ follow_columns(void *arg)
 static const char *
 wanted_key(Oid relid, const BfIceTable *successor)
 {
-	const BfIceIdentifier is = bf_ice_identifier(successor->metadata);
-	const char *own = bifang_is_automatic(relid) ? bifang_key_text(&is, successor->schema) : NULL;
+	const char *own = engine_key(relid, successor);
 
 	return own != NULL ? own : bifang_table_option(relid, "primary_key");
 }
@@ -296,6 +319,17 @@ rename_managed(BifangRest *r, Oid relid, BifangName name, const List *waiting)
 	return InvalidOid;
 }
 
+/* A dropped table's key passes to the new automatic table, unless that has a key. */
+static void
+inherit_key(BifangRest *r, const BifangTable *successor, Oid relid, const Former *f)
+{
+	if (f->key == NULL || get_rel_name(f->relid) != NULL || !bifang_is_automatic(relid) ||
+		bifang_table_option(relid, "primary_key") != NULL)
+		return;
+	bifang_rest_set_key(r, relid, successor->ice->schema, f->key);
+	bifang_rest_check_all_rows(r, successor, list_make1_oid(relid));
+}
+
 void
 bifang_rest_take_name(BifangRest *r, BifangName name, const BifangRestTable *renamed)
 {
@@ -321,6 +355,9 @@ bifang_rest_take_name(BifangRest *r, BifangName name, const BifangRestTable *ren
 	if (!OidIsValid(managed) && t->table.row.creator != NULL)
 		managed = bifang_rest_create_relation(r, &t->table.row);
 	bifang_name_give(&t->table.row, name);
+	bifang_foreach (const Former, f, OidIsValid(managed) ? formers : NIL)
+		if (renamed != NULL || bifang_name_equal(f->bound_to, name))
+			inherit_key(r, &t->table, managed, f);
 	/* Privileges pass on in a swap, and from a dropped table. A scratch table's do not. */
 	bifang_foreach (const Former, f, OidIsValid(managed) ? formers : NIL)
 		if (f->grants != NULL && f->relid != managed &&

@@ -174,6 +174,20 @@ is(sql('SET ROLE guest; SELECT count(*) FROM m.k'), 0, 'grants outlast a drop an
 sql(q{LOAD 'bifang_fdw'; DROP TABLE m.k});
 is(ask(tableExists => at('m.k'))->{status}, 404, 'DROP TABLE drops the lake table of an automatic table');
 
+sql(q{LOAD 'bifang_fdw'; SET ROLE engine; CREATE TABLE m.u (id bigint PRIMARY KEY, j jsonb) USING bifang});
+for my $run (1, 2)
+{
+	drop('m.u');
+	create('m.u', 'j id');
+	like(failure('INSERT INTO m.u VALUES (1, 1), (2, 1)'), qr/duplicate[ ]key/x, "the key of a table without a view outlasts run $run");
+}
+drop('m.u');
+create('m.u', 'j');
+like(sql(q{SELECT warnings FROM bifang.lag WHERE foreign_table = 'm.u'::regclass}), qr/lost[ ]its[ ]primary[ ]key/x, 'or its loss is reported');
+for my $columns ('j!', 'j') { drop('m.u'); create('m.u', $columns) }
+is(failure('INSERT INTO m.u VALUES (1), (1)'), q{}, "an engine's own key ends with its table");
+drop('m.u');
+
 create('m.s', 'a b');
 sql('CREATE VIEW on_s AS TABLE m.s');
 drop('m.s');
@@ -251,6 +265,7 @@ ask(registerTable => at('m.r2'), { 'metadata-location' => $registered });
 is(($node->psql('postgres', 'TABLE m.r2'))[1], 7, 'and its files stay for good');
 drop('m.wiped');
 unlink files_in("$warehouse/m/wiped");
+like(failure(q{SELECT bifang.undrop_table('lake', 'm', 'wiped')}), qr/have[ ]been[ ]deleted/x, 'a table without files does not come back');
 sql('SET bifang.garbage_grace = 0; SELECT bifang.remove_garbage()');
 is(sql('TABLE bifang.dropped_tables'), q{}, 'a dropped table is forgotten if a client has deleted its files');
 
