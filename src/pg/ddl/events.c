@@ -196,7 +196,7 @@ bifang_on_table_command(PG_FUNCTION_ARGS)
 	if (strcmp(trigger->event, "ddl_command_start") == 0)
 		begin_command(trigger->parsetree);
 	else if (IsA(trigger->parsetree, CommentStmt))
-		bifang_comment_publish((const CommentStmt *) trigger->parsetree);
+		bifang_comment_note((const CommentStmt *) trigger->parsetree);
 	else
 		end_command(trigger->parsetree);
 	PG_RETURN_NULL();

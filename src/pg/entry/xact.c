@@ -15,6 +15,7 @@
 
 #include "pg/catalog/remote/remote.h"
 #include "pg/catalog/remote/remote_connection.h"
+#include "pg/ddl/tables/comments.h"
 #include "pg/dml/hooks.h"
 #include "pg/ingest/hooks.h"
 #include "pg/outside/outside.h"
@@ -29,6 +30,7 @@ static void
 before_commit(void)
 {
 	/* Steps that an abort can take back. */
+	bifang_comments_before_commit();
 	bifang_slots_persist();
 	bifang_delivery_prepare();
 	bifang_outside_remove_old_views();
@@ -48,6 +50,7 @@ before_prepare(void)
 {
 	bifang_slots_refuse_prepare();
 	bifang_outboxes(BIFANG_OUTBOX_REFUSE_PREPARE, InvalidSubTransactionId);
+	bifang_comments_before_commit();
 	bifang_writes_make_durable();
 	bifang_writes_hand_over();
 	bifang_changed_before_commit();
@@ -66,6 +69,7 @@ static void
 after_end(XactEvent event)
 {
 	bifang_slots_end(event != XACT_EVENT_ABORT);
+	bifang_comments_end();
 	bifang_remote_forget_pointers();
 	/* A load's threads stop before an abort removes the files that they write. */
 	bifang_loads_free();

@@ -8,9 +8,11 @@
 #include "catalog/objectaddress.h"
 #include "catalog/pg_class.h"
 #include "commands/comment.h"
+#include "storage/lmgr.h"
 #include "storage/proc.h"
 #include "utils/guc.h"
 #include "utils/lsyscache.h"
+#include "utils/memutils.h"
 #include "utils/rel.h"
 #include "utils/snapmgr.h"
 
@@ -29,11 +31,10 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
+#include "pg/server/roles.h"
 #include "pg/server/settings.h"
 #include "pg/server/sql.h"
-
-/* A column number that stands for neither a column nor the table. */
-#define NO_COLUMN (-1)
 
 static bool
 same_text(const char *a, const char *b)
@@ -69,8 +70,11 @@ lake_comment(const BfIceMetadata *m, TupleDesc desc, int column)
 typedef struct Publishing
 {
 	Oid relid;
-	int changed; /* the column whose comment a statement has set; 0: the table; or NO_COLUMN */
+	Bitmapset *changed; /* the columns whose comments statements have set; 0 is the table */
 } Publishing;
+
+/* The tables on which this transaction has run COMMENT, as Publishing in TopTransactionContext. */
+static List *commented;
 
 /* Returns false if the lake table has the wanted comments already. */
 static bool
@@ -90,7 +94,7 @@ wanted_comments(const Publishing *p, const BfIceTable *t, BfIceComments *out)
 		const char **in_lake = f >= 0 ? &out->columns[f] : &out->table;
 		const char *text;
 
-		if ((column > 0 && f < 0) || (*in_lake != NULL && column != p->changed))
+		if ((column > 0 && f < 0) || (*in_lake != NULL && !bms_is_member(column, p->changed)))
 			continue;
 		text = bifang_to_utf8_or_null(GetComment(p->relid, RelationRelationId, column));
 		differs |= !same_text(*in_lake, text);
@@ -142,7 +146,7 @@ publish(Publishing p)
 	const ErrorData *error;
 
 	CommandCounterIncrement();
-	error = bifang_create_on_ddl ? bifang_attempt(commit_comments, &p) : NULL;
+	error = bifang_attempt(commit_comments, &p);
 	if (error != NULL)
 		ereport(WARNING,
 				(errmsg("other engines do not see the comments of \"%s\"", get_rel_name(p.relid)),
@@ -154,17 +158,35 @@ void
 bifang_comments_publish(Oid relid)
 {
 	CommandCounterIncrement();
-	for (int column = columns_of(relid)->natts; column >= 0; column--)
+	for (int column = columns_of(relid)->natts; bifang_create_on_ddl && column >= 0; column--)
 		if (GetComment(relid, RelationRelationId, column) != NULL)
 		{
-			publish((Publishing){relid, NO_COLUMN});
+			publish((Publishing){relid, NULL});
 			return;
 		}
 }
 
+static void
+note_comment(Oid relid, int column)
+{
+	MemoryContext caller = MemoryContextSwitchTo(TopTransactionContext);
+	Publishing *found = NULL;
+
+	bifang_foreach (Publishing, p, commented)
+		if (p->relid == relid)
+			found = p;
+	if (found == NULL)
+	{
+		found = BIFANG_NEW(Publishing, relid, NULL);
+		commented = lappend(commented, found);
+	}
+	found->changed = bms_add_member(found->changed, column);
+	MemoryContextSwitchTo(caller);
+}
+
 /* A dump's comments change no lake table that exists. A new one gets them when it is made. */
 void
-bifang_comment_publish(const CommentStmt *stmt)
+bifang_comment_note(const CommentStmt *stmt)
 {
 	ObjectAddress target;
 	Relation rel;
@@ -174,9 +196,34 @@ bifang_comment_publish(const CommentStmt *stmt)
 	target = get_object_address(stmt->objtype, stmt->object, &rel, ShareUpdateExclusiveLock, true);
 	if (rel != NULL)
 		relation_close(rel, NoLock);
-	if (bifang_table_is_ours(target.objectId) &&
+	if (bifang_create_on_ddl && target.objectSubId >= 0 && bifang_table_is_ours(target.objectId) &&
 		(bifang_dump_form() == BIFANG_DUMP_NONE || bifang_restoring_find(target.objectId) == NULL))
-		publish((Publishing){target.objectId, target.objectSubId});
+		note_comment(target.objectId, target.objectSubId);
+}
+
+/* A savepoint may have taken a COMMENT back, with its lock. The role that ran it was the owner. */
+void
+bifang_comments_before_commit(void)
+{
+	bifang_foreach (const Publishing, p, commented)
+	{
+		BifangIdentitySwitch caller;
+
+		LockRelationOid(p->relid, AccessShareLock);
+		if (!bifang_table_is_ours(p->relid))
+			continue;
+		PushActiveSnapshot(GetTransactionSnapshot());
+		caller = bifang_become_owner(p->relid);
+		publish(*p);
+		bifang_become_again(caller);
+		PopActiveSnapshot();
+	}
+}
+
+void
+bifang_comments_end(void)
+{
+	commented = NIL;
 }
 
 /* From the lake to SQL ------------------------------------------------------------------------- */

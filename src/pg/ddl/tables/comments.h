@@ -26,7 +26,13 @@ extern void bifang_comments_follow(Oid relid, const BfIceMetadata *before,
 extern void bifang_comments_import(Oid relid);
 /* Gives the lake table those comments of its main foreign table that it lacks. */
 extern void bifang_comments_publish(Oid relid);
-/* The same at the end of a COMMENT, whose own comment replaces or removes the lake table's. */
-extern void bifang_comment_publish(const CommentStmt *stmt);
+/*
+ * Notes a COMMENT, whose text replaces or removes the lake table's. That happens just before the
+ * transaction commits, because flushes wait for a transaction that has changed the lake table.
+ */
+extern void bifang_comment_note(const CommentStmt *stmt);
+extern void bifang_comments_before_commit(void);
+/* Forgets the noted comments at the transaction's end. */
+extern void bifang_comments_end(void);
 
 #endif
