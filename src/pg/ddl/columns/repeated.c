@@ -122,14 +122,15 @@ is_used(const BifangEngineChange *c)
 	return bifang_spi_internal(column_is_used_sql, lengthof(arguments), arguments).n > 0;
 }
 
-/* The statement may choose another type, name or position, so its column replaces the engine's. */
+/* The statement may choose another type, name or position, so its column replaces the engine's.
+ * IF NOT EXISTS asks to leave a column as it is. */
 static void
 repeat_add(Oid relid, AlterTableCmd *cmd)
 {
 	const ColumnDef *column = (const ColumnDef *) cmd->def;
 	const BifangEngineChange *c = find_added(relid, column->colname, column->fdwoptions);
 
-	if (c == NULL)
+	if (c == NULL || (cmd->missing_ok && get_attnum(relid, column->colname) != InvalidAttrNumber))
 		return;
 	bifang_engine_change_delete(c);
 	if (is_used(c))

@@ -125,6 +125,10 @@ app(q{CREATE VIEW rv AS SELECT w FROM r; ALTER TABLE r ALTER a TYPE bigint, DROP
 is(columns('r'), 'a bigint, v_old text, w text, v jsonb kept, y text, c text', 'the statements succeed, with their own types');
 is(join(' ', map { "$_->{name}$_->{id}" } fields(metadata('r'))), 'x8 w7 v6 c5 v_old4 a1', 'and leave the lake table alone');
 like(stderr_of("ALTER TABLE r $_"), qr/ERROR.*exist/x, "$_ is an error") for 'ADD v text', 'ADD a bigint', 'DROP b', 'RENAME v TO v_old';
+alter('r', m => {});
+alter('r', n => {});
+app(q{ALTER TABLE r ALTER m SET DEFAULT 'kept'; ALTER TABLE r ADD IF NOT EXISTS m text});
+like(app('INSERT INTO r (a) VALUES (2) RETURNING to_json(r)'), qr/"m":"kept","n":null/x, 'IF NOT EXISTS leaves the column as it is');
 
 # Comments.
 sub comments { my ($table) = @_; my $m = metadata($table); return join '|', map { $_ // '' } $m->{properties}{comment}, map { $_->{doc} } sort { $a->{name} cmp $b->{name} } fields($m); }
@@ -138,6 +142,12 @@ is(comments('c'), 'table|column|', 'a comment can be removed, and outlives a new
 is(comments('alike') . comments('s'), '|column||||', 'LIKE brings comments, and a second foreign table does not');
 result(begin_commit('app', 'c', schema_with('c', a => { doc => '' }, b => { doc => 'theirs' }), { action => 'set-properties', updates => { comment => 'engine' } }));
 is(columns('c') . ' ' . sql(q{SELECT obj_description('c'::regclass)}), 'a text, b integer theirs engine', "an engine's comments reach SQL");
+my $migration = $node->background_psql('postgres');
+$migration->query_safe(q{BEGIN; COMMENT ON FOREIGN TABLE alike IS 'late'; SAVEPOINT s; COMMENT ON COLUMN alike.a IS 'undone'; ROLLBACK TO s; SET LOCAL ROLE other});
+is(stderr_of(q{SET lock_timeout = '1s'; INSERT INTO alike VALUES ('a', 1); SELECT bifang.flush('alike')}), '', 'an open COMMENT delays no flush');
+$migration->query_safe('COMMIT');
+$migration->quit;
+is(comments('alike'), 'late|column|', 'and reaches engines when it commits');
 sql(q{BEGIN; SELECT bifang.set_property('c', 'k', 'v'); PREPARE TRANSACTION 'job'});
 like(stderr_of(q{SET lock_timeout = 1; COMMENT ON FOREIGN TABLE c IS 'local'}), qr/WARNING:\ \ other\ engines/x, 'a lake table that cannot be changed fails no COMMENT');
 sql(q{ROLLBACK PREPARED 'job'});
