@@ -55,9 +55,10 @@ typedef struct Following
 	BifangLakeTable row;
 	const BfSchema *before; /* NULL: the lake table is new */
 	const BfSchema *after;
-	List *columns;		   /* Column * */
-	bool adds;			   /* the table gets new columns */
-	const Column *retyped; /* for retype_column() */
+	List *columns;		  /* Column * */
+	bool adds;			  /* the table gets new columns */
+	const Column *column; /* of the running step */
+	bool has_dropped_key;
 } Following;
 
 /* Comparing ------------------------------------------------------------------------------------ */
@@ -242,8 +243,8 @@ run_step(void *arg)
 
 #define STEP_HINT "Make the same change in PostgreSQL, in the parent table or without the view."
 
-/* Runs a step without which the table stays readable. If a view, a parent or the like forbids it,
- * the table gets a warning and the result is false. */
+/* Runs a step. If a view, a parent or the like forbids it, the table gets a warning and the result
+ * is false. */
 static bool
 try_step(Following *f, void (*run)(Following *f))
 {
@@ -263,6 +264,21 @@ try_step(Following *f, void (*run)(Following *f))
 	CommandCounterIncrement();
 	ereport(WARNING, (errmsg("%s", message), errhint(STEP_HINT)));
 	return false;
+}
+
+/*
+ * Runs a step for one column. If the column is unreadable without the step, a refusal fails the
+ * engine's request. A new lake table is never refused, because its predecessor is gone already.
+ */
+static void
+change_column(Following *f, const Column *c, void (*run)(Following *f))
+{
+	f->column = c;
+	if (f->before == NULL ||
+		(c->field != NULL && bifang_out_can_read(c->field, c->att->atttypid, c->att->atttypmod)))
+		(void) try_step(f, run);
+	else
+		run(f);
 }
 
 /* As in SQL, only a key that a statement has declared goes with its column. The key of an engine's
@@ -292,25 +308,28 @@ drop_key(const Following *f, const Column *c)
 }
 
 static void
+drop_column(Following *f)
+{
+	const Column *c = f->column;
+
+	if (c->is_key && !f->has_dropped_key)
+		drop_key(f, c);
+	bifang_alter_locally(f->relid,
+						 psprintf("DROP COLUMN %s", quoted_column(f->relid, c->att->attnum)));
+	record(c, BIFANG_ENGINE_DROPPED, NULL);
+	f->has_dropped_key |= c->is_key;
+}
+
+static void
 drop_columns(Following *f)
 {
 	List *kept = NIL;
-	bool has_key = true;
 
 	bifang_foreach (Column, c, f->columns)
-	{
 		if (c->field != NULL)
-		{
 			kept = lappend(kept, c);
-			continue;
-		}
-		if (c->is_key && has_key)
-			drop_key(f, c);
-		has_key &= !c->is_key;
-		bifang_alter_locally(f->relid,
-							 psprintf("DROP COLUMN %s", quoted_column(f->relid, c->att->attnum)));
-		record(c, BIFANG_ENGINE_DROPPED, NULL);
-	}
+		else
+			change_column(f, c, drop_column);
 	f->columns = kept;
 }
 
@@ -398,20 +417,7 @@ add_columns(Following *f)
 static void
 retype_column(Following *f)
 {
-	bifang_follow_type(f->retyped->att, f->retyped->old, f->retyped->field, f->adds);
-}
-
-static void
-retype_columns(Following *f)
-{
-	bifang_foreach (const Column, c, f->columns)
-	{
-		f->retyped = c;
-		if (bifang_out_can_read(c->field, c->att->atttypid, c->att->atttypmod))
-			(void) try_step(f, retype_column);
-		else
-			retype_column(f);
-	}
+	bifang_follow_type(f->column->att, f->column->old, f->column->field, f->adds);
 }
 
 static bool
@@ -518,7 +524,8 @@ alter_columns(Following *f)
 		return;
 	drop_columns(f);
 	(void) try_step(f, rename_columns);
-	retype_columns(f);
+	bifang_foreach (const Column, c, f->columns)
+		change_column(f, c, retype_column);
 	(void) try_step(f, add_columns);
 	bifang_layout_renew_options(f->relid);
 	bifang_foreach (const Column, c, f->columns)

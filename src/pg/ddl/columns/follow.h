@@ -4,7 +4,7 @@
  * This is the reverse of evolve.c. The two schemas are compared by field id, and each difference
  * becomes an ALTER TABLE that the current role runs, so PostgreSQL applies its own rules for views,
  * partitions and event triggers. A table that the role may not alter stays as it is. A refused
- * step fails the change only if the table would be unreadable without it, as after a drop.
+ * step fails a commit only if the table would be unreadable without it, as after a drop.
  *
  * A table's grants would cover a new column. So only a table that has shown every column gets it,
  * and only if the current role or the owner of the lake table's main foreign table owns that table.
