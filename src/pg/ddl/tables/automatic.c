@@ -77,7 +77,8 @@ bifang_dependents_of(Oid relid)
 /* Has rows if the table has anything that IMPORT FOREIGN SCHEMA would not declare again. */
 static const char additions_sql[] =
 	"SELECT 1 FROM pg_class WHERE oid = $1::oid AND (relhastriggers OR relchecks > 0) UNION ALL "
-	"SELECT 1 FROM pg_attribute WHERE attrelid = $1::oid AND attacl IS NOT NULL UNION ALL "
+	"SELECT 1 FROM pg_attribute WHERE attrelid = $1::oid AND (attacl IS NOT NULL OR atthasdef) "
+	"UNION ALL "
 	"SELECT 1 FROM pg_foreign_table, pg_options_to_table(ftoptions) WHERE ftrelid = $1::oid AND "
 	"option_name <> ALL ('{namespace,table,managed,automatic,primary_key}')";
 

@@ -30,7 +30,8 @@ extern void bifang_stop_managing(Oid relid);
 extern const char *bifang_dependents_of(Oid relid);
 /*
  * Locks an automatic table, and returns true if nothing depends on it and nobody has given it a
- * trigger, a constraint, an option or column privileges. Returns false for any other relation.
+ * trigger, a constraint, a default, an option or column privileges. Returns false for any other
+ * relation.
  */
 extern bool bifang_automatic_is_unused(Oid relid);
 /* Drops such a foreign table, and keeps its lake table. It checks no privilege. */

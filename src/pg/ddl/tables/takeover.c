@@ -4,11 +4,12 @@
  *
  * Such a statement succeeds, and its role owns the object, as if the catalog had not created it:
  *
- *   CREATE SCHEMA           takes the schema over. The engine's role keeps USAGE and CREATE.
- *   CREATE FOREIGN TABLE    replaces an unused automatic table, and keeps the privileges on it.
- *   IMPORT FOREIGN SCHEMA   does the same, and skips an automatic table that is in use. A superuser
- *                           needs no ownership, so the engine keeps it and can alter the columns.
- *   DROP FOREIGN TABLE      with IF EXISTS skips another role's automatic table.
+ *   CREATE SCHEMA           takes the schema over. The engine's role keeps USAGE and CREATE. With
+ *                           IF NOT EXISTS, the statement's role gets those two in place of the
+ * schema. CREATE FOREIGN TABLE    replaces an unused automatic table, and keeps the privileges on
+ * it. IMPORT FOREIGN SCHEMA   does the same, and skips an automatic table that is in use. A
+ * superuser needs no ownership, so the engine keeps it and can alter the columns. DROP FOREIGN
+ * TABLE      with IF EXISTS skips another role's automatic table.
  *
  * The role needs USAGE on the server, which opens all lake tables to it anyway. The work is done at
  * the statement's start. PostgreSQL then checks the statement's own privileges, and its error
@@ -229,9 +230,18 @@ static const char automatic_schema_sql[] =
 
 static const char unmark_schema_sql[] = "DELETE" OF_SCHEMA;
 
-/* Gives an automatic schema to `owner`. Returns false for any other schema. */
+/* The grant option lets both roles open the schema to their readers. */
+static void
+share_schema(Oid schema, Oid role)
+{
+	(void) bifang_spi(psprintf("GRANT USAGE, CREATE ON SCHEMA %s TO %s WITH GRANT OPTION",
+							   quote_identifier(get_namespace_name(schema)),
+							   quote_identifier(GetUserNameFromId(role, false))));
+}
+
+/* Gives an automatic schema to `owner`, or only shares it. Returns false for any other schema. */
 static bool
-take_schema(Oid schema, Oid owner)
+take_schema(Oid schema, Oid owner, bool only_shares)
 {
 	const Oid user = GetUserId();
 	const char *oid = psprintf("%u", schema);
@@ -240,13 +250,16 @@ take_schema(Oid schema, Oid owner)
 	const Oid serverid =
 		found.n > 0 ? bifang_catalog_server(bifang_spi_text(&found, 0, 1)) : InvalidOid;
 	const bool takes = OidIsValid(serverid) && bifang_may_use_server(serverid, user);
+	const Oid engine = schema_owner(schema);
 
-	if (takes)
+	if (takes && !only_shares)
 	{
 		(void) bifang_spi_internal(unmark_schema_sql, 1, &oid);
 		AlterSchemaOwner_oid(schema, owner);
 		CommandCounterIncrement();
 	}
+	if (takes && engine != owner)
+		share_schema(schema, only_shares ? owner : engine);
 	bifang_become_again(caller);
 	return takes;
 }
@@ -257,18 +270,13 @@ begin_create_schema(CreateSchemaStmt *create)
 {
 	const Oid schema =
 		create->schemaname != NULL ? get_namespace_oid(create->schemaname, true) : InvalidOid;
-	Oid engine, owner;
+	Oid owner;
 
 	if (!OidIsValid(schema) || create->schemaElts != NIL)
 		return;
-	engine = schema_owner(schema);
 	owner = create->authrole != NULL ? get_rolespec_oid(create->authrole, false) : GetUserId();
-	if (!has_privs_of_role(GetUserId(), owner) || !take_schema(schema, owner))
-		return;
-	create->if_not_exists = true;
-	(void) bifang_spi(psprintf("GRANT USAGE, CREATE ON SCHEMA %s TO %s",
-							   quote_identifier(create->schemaname),
-							   quote_identifier(GetUserNameFromId(engine, false))));
+	if (has_privs_of_role(GetUserId(), owner) && take_schema(schema, owner, create->if_not_exists))
+		create->if_not_exists = true;
 }
 
 Datum
