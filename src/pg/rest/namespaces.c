@@ -188,7 +188,8 @@ bifang_rest_drop_namespace(BifangRest *r)
 		bifang_rest_refuse(r, BF_SERVE_NOT_EMPTY, "Namespace %s is not empty", ns);
 	if (!bifang_rest_drop_schema(r, ns) && !is_in_catalog(r, ns))
 		bifang_rest_refuse(r, BF_SERVE_NOT_EMPTY,
-						   "Namespace %s is a schema that is not empty, or that another role owns",
+						   "Namespace %s is a schema that is not empty, or that the role cannot "
+						   "drop and create",
 						   ns);
 	(void) bifang_rest_sql(drop_namespace_sql, r->catalog.name, ns, NULL);
 }

@@ -98,10 +98,14 @@ bifang_rest_create_schema(BifangRest *r, const char *ns)
 							   psprintf("%u", bifang_rest_schema_of(ns)), NULL);
 }
 
+/* An engine that drops a namespace may create it again, and its tables then need the schema. */
 bool
 bifang_rest_drop_schema(BifangRest *r, const char *ns)
 {
 	return OidIsValid(bifang_rest_schema_of(ns)) &&
+		   DatumGetBool(DirectFunctionCall2(has_database_privilege_id,
+											ObjectIdGetDatum(MyDatabaseId),
+											CStringGetTextDatum("CREATE"))) &&
 		   bifang_rest_try(r, run_statement, psprintf("DROP SCHEMA %s", quote_identifier(ns)));
 }
 
@@ -168,7 +172,10 @@ bifang_rest_rename_relation(BifangRest *r, Oid relid, BifangName to)
 void
 bifang_rest_drop_relation(BifangRest *r, Oid relid)
 {
-	if (bifang_dependents_of(relid) == NULL)
+	BifangOptions o;
+
+	bifang_options_get(relid, &o);
+	if (bifang_dependents_of(relid) == NULL && !o.check_commits)
 		(void) bifang_rest_try(r, run_statement,
 							   psprintf("DROP TABLE %s", bifang_qualified_name(relid)));
 }

@@ -21,7 +21,8 @@ extern Oid bifang_rest_schema_of(const char *ns);
 extern bool bifang_rest_may_create_in(const char *ns);
 /* Creates the namespace's schema, unless it exists. */
 extern void bifang_rest_create_schema(BifangRest *r, const char *ns);
-/* Drops the namespace's schema. Returns false if it stays, or there was none. */
+/* Drops the namespace's schema, if the role may create schemas. Returns false if none is dropped.
+ */
 extern bool bifang_rest_drop_schema(BifangRest *r, const char *ns);
 
 /*
@@ -31,7 +32,10 @@ extern bool bifang_rest_drop_schema(BifangRest *r, const char *ns);
 extern Oid bifang_rest_create_relation(BifangRest *r, const BifangLakeTable *row);
 /* Renames a foreign table, but not its lake table. Returns true if it has the name afterwards. */
 extern bool bifang_rest_rename_relation(BifangRest *r, Oid relid, BifangName to);
-/* Drops a managed table, unless a view or another object uses it. */
+/*
+ * Drops a managed table, unless a view or another object uses it. A table with check_commits stays
+ * too, because a drop and create would otherwise pass its constraints by.
+ */
 extern void bifang_rest_drop_relation(BifangRest *r, Oid relid);
 
 /*

@@ -3,6 +3,7 @@
  */
 #include "pg/rest/successors.h"
 
+#include "catalog/pg_inherits.h"
 #include "miscadmin.h"
 #include "storage/lmgr.h"
 #include "utils/json.h"
@@ -199,7 +200,7 @@ wanted_key(Oid relid, const BfIceTable *successor)
 
 /*
  * Fits a foreign table to the successor that it is bound to. `f` may be NULL. If the role may not
- * alter the table, or a view needs a column that is gone, the columns stay and match by name.
+ * alter the table, its columns stay and match by name.
  */
 static void
 show_successor(BifangRest *r, const BifangTable *successor, Oid relid, const Former *f)
@@ -247,13 +248,16 @@ static const char contained_sql[] = "SELECT 1 WHERE $1::oid[] <@ $2::oid[]";
 
 /*
  * Does a foreign table that has followed its lake table's rename still stand for the old name? One
- * that was renamed too goes back only for the sake of its views, or of what it declares.
+ * that was renamed too goes back only for the sake of its views, or of what it declares. A parent
+ * table keeps the rows of its partition, unless the engine swaps them for others.
  */
 static bool
 means_old_name(const Former *f, bool is_swap)
 {
 	const char *dependents;
 
+	if (!is_swap && has_superclass(f->relid))
+		return false;
 	if (bifang_relation_named(f->sql_name) == f->relid)
 		return true;
 	if (bifang_relation_named(f->bound_to) != f->relid)
@@ -304,26 +308,32 @@ former_of(const List *formers, Oid relid)
 	return NULL;
 }
 
-/* Returns the renamed lake table's managed table if that gets the new name, or else InvalidOid. */
+/*
+ * Returns the renamed lake table's managed table if that gets the new name, or else InvalidOid. It
+ * gives way to a managed table that has waited for the name.
+ */
 static Oid
 rename_managed(BifangRest *r, Oid relid, BifangName name, const List *waiting)
 {
-	const bool has_rival = OidIsValid(managed_among(waiting));
-
-	if (!has_rival && bifang_rest_rename_relation(r, relid, name))
-		return relid;
+	if (!OidIsValid(managed_among(waiting)))
+		return bifang_rest_rename_relation(r, relid, name) ? relid : InvalidOid;
 	if (bifang_automatic_is_unused(relid))
 		bifang_automatic_discard(relid);
-	else if (has_rival)
+	else
 		bifang_stop_managing(relid);
 	return InvalidOid;
 }
 
-/* A dropped table's key passes to the new automatic table, unless that has a key. */
+/* The new managed table gets a former one's privileges. If it is automatic and has no key, it also
+ * gets the key of a dropped one. */
 static void
-inherit_key(BifangRest *r, const BifangTable *successor, Oid relid, const Former *f)
+inherit(BifangRest *r, const BifangTable *successor, Oid relid, const Former *f)
 {
-	if (f->key == NULL || get_rel_name(f->relid) != NULL || !bifang_is_automatic(relid) ||
+	const bool is_dropped = get_rel_name(f->relid) == NULL;
+
+	if (f->grants != NULL && f->relid != relid)
+		bifang_grants_give(relid, is_dropped ? f->grants : bifang_grants_of(f->relid));
+	if (f->key == NULL || !is_dropped || !bifang_is_automatic(relid) ||
 		bifang_table_option(relid, "primary_key") != NULL)
 		return;
 	bifang_rest_set_key(r, relid, successor->ice->schema, f->key);
@@ -355,13 +365,8 @@ bifang_rest_take_name(BifangRest *r, BifangName name, const BifangRestTable *ren
 	if (!OidIsValid(managed) && t->table.row.creator != NULL)
 		managed = bifang_rest_create_relation(r, &t->table.row);
 	bifang_name_give(&t->table.row, name);
+	/* A table inherits in a swap, and from a dropped table. A new scratch table does not. */
 	bifang_foreach (const Former, f, OidIsValid(managed) ? formers : NIL)
 		if (renamed != NULL || bifang_name_equal(f->bound_to, name))
-			inherit_key(r, &t->table, managed, f);
-	/* Privileges pass on in a swap, and from a dropped table. A scratch table's do not. */
-	bifang_foreach (const Former, f, OidIsValid(managed) ? formers : NIL)
-		if (f->grants != NULL && f->relid != managed &&
-			(renamed != NULL || bifang_name_equal(f->bound_to, name)))
-			bifang_grants_give(managed, get_rel_name(f->relid) != NULL ? bifang_grants_of(f->relid)
-																	   : f->grants);
+			inherit(r, &t->table, managed, f);
 }
