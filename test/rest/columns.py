@@ -64,6 +64,15 @@ def columns(engine: Engine) -> None:
     check_table(table)
 
 
+def undo(engine: Engine) -> None:
+    """Each second change restores an earlier schema."""
+    for table, key in ("undo_plain", ""), ("undo_keyed", "PRIMARY KEY"):
+        sql(f"CREATE TABLE {table} (id int {key}) USING bifang; ALTER TABLE {table} OWNER TO engine")
+        for action in "ADD c int", "DROP c", "RENAME id TO i", "RENAME i TO id", "ADD e int":
+            check(f"{table}: {action}", engine.run(f"ALTER TABLE lake.public.{table} {action}").get("error"), None)
+        check(f"the columns of {table}", sql(f"INSERT INTO {table} VALUES (1, 2) RETURNING to_json({table})"), [({"id": 1, "e": 2},)])
+
+
 def nested(engine: Engine) -> None:
     sql("CREATE TABLE nested (id int) USING bifang; ALTER TABLE nested OWNER TO engine; INSERT INTO nested VALUES (1)")
     struct = f"{TYPES}.StructType({TYPES}.NestedField(1, 'a', {TYPES}.LongType()))"
@@ -102,3 +111,5 @@ def run(engine: Engine) -> None:
         rows(engine)
     if engine.name == "pyiceberg":
         nested(engine)
+    if engine.name == "duckdb":
+        undo(engine)

@@ -3,6 +3,7 @@
  */
 #include "iceberg/serve/bare_schema.h"
 
+#include "base/same_text.h"
 #include "iceberg/serve/internal.h"
 #include "iceberg/spec/identifier.h"
 #include "iceberg/spec/json.h"
@@ -50,13 +51,60 @@ complete_identifier(BfIceIdentifier old, json_t *schema, BfError *err)
 	return BF_OK;
 }
 
+/* A search among the schemas of a table and of a request. */
+typedef struct Search
+{
+	int64_t id;
+	const json_t *found;
+	bool has_later;
+} Search;
+
+static void
+look_at(Search *s, const json_t *schema)
+{
+	const json_t *id = json_object_get(schema, "schema-id");
+
+	if (json_is_integer(id) && json_integer_value(id) == s->id)
+		s->found = schema;
+	s->has_later |= json_is_integer(id) && json_integer_value(id) > s->id;
+}
+
+/* If the request ends on an earlier schema, it adds that schema once more. */
+static BfStatus
+repeat_earlier(const BfIceMetadata *base, json_t *updates, BfError *err)
+{
+	const json_t *schemas = json_object_get(base->json, "schemas"), *set = NULL;
+	Search s = {0};
+
+	for (size_t i = 0; i < json_array_size(updates); i++)
+		if (bf_same_text(bf_ice_json_text(json_array_get(updates, i), "action"),
+						 "set-current-schema"))
+			set = json_object_get(json_array_get(updates, i), "schema-id");
+	s.id = json_integer_value(set);
+	for (size_t i = 0; i < json_array_size(schemas); i++)
+		look_at(&s, json_array_get(schemas, i));
+	for (size_t i = 0; i < json_array_size(updates); i++)
+		look_at(&s, json_object_get(json_array_get(updates, i), "schema"));
+	if (!json_is_integer(set) || s.found == NULL || !s.has_later ||
+		s.id == base->schemas.current_id)
+		return BF_OK;
+	BF_TRY(bfi_json_append(
+		updates, json_pack("{s:s, s:o}", "action", "add-schema", "schema", json_deep_copy(s.found)),
+		err));
+	return bfi_json_append(
+		updates, json_pack("{s:s, s:i}", "action", "set-current-schema", "schema-id", -1), err);
+}
+
 BfStatus
 bf_ice_serve_complete_schemas(const BfIceMetadata *base, json_t *updates, BfError *err)
 {
+	BF_TRY(repeat_earlier(base, updates, err));
 	for (size_t i = 0; i < json_array_size(updates); i++)
 	{
 		json_t *schema = json_object_get(json_array_get(updates, i), "schema");
 
+		if (schema != NULL)
+			BF_TRY(bfi_json_set(json_array_get(updates, i), BFI_NEEDS_NEW_ID, json_true(), err));
 		BF_TRY(complete_comments(bf_ice_current_schema(base), schema, err));
 		BF_TRY(complete_identifier(bf_ice_identifier(base), schema, err));
 	}

@@ -184,7 +184,8 @@ bfi_add_definition(BfiBuilder *b, int kind, const json_t *update, BfError *err)
 	if (kind == BFI_SCHEMAS)
 		BF_TRY(raise_last_id(b, kind, bfi_tree_number(update, d->last_id), err));
 	equal = json_object_get(all->ids_by_text, text);
-	if (equal != NULL && bfi_tree_has_id(all->by_id, json_integer_value(equal)))
+	if (equal != NULL && bfi_tree_has_id(all->by_id, json_integer_value(equal)) &&
+		!json_is_true(json_object_get(update, BFI_NEEDS_NEW_ID)))
 	{
 		all->last_added = json_integer_value(equal);
 		return BF_OK;

@@ -154,6 +154,9 @@ enum
 
 extern const BfiDefinition bfi_definitions[BFI_N_DEFINITIONS];
 
+/* Our own member of an adding update: the definition does not take the id of an equal one. */
+#define BFI_NEEDS_NEW_ID "bifang.needs-new-id"
+
 /* All schemas, all partition specs or all sort orders of a table, while updates are applied. */
 typedef struct BfiDefinitions
 {
