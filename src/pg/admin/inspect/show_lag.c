@@ -9,7 +9,9 @@
 #include "miscadmin.h"
 #include "utils/acl.h"
 #include "utils/builtins.h"
+#include "utils/inval.h"
 #include "utils/snapmgr.h"
+#include "utils/syscache.h"
 #include "utils/timestamp.h"
 
 #include "pg/catalog/catalog.h"
@@ -194,10 +196,38 @@ show_lag(BifangShow *r, const BifangOptions *o)
 	bifang_show_end_row(r);
 }
 
+typedef struct Inspection
+{
+	FunctionCallInfo fcinfo;
+	void (*show)(BifangShow *r, const BifangOptions *o);
+} Inspection;
+
+static void
+inspect(void *arg)
+{
+	const Inspection *i = arg;
+
+	(void) bifang_inspect_each(i->fcinfo, i->show);
+}
+
+/* Monitoring takes no locks, so a table can be dropped meanwhile. It then has no rows. */
+static Datum
+inspect_unless_dropped(FunctionCallInfo fcinfo, void (*show)(BifangShow *r, const BifangOptions *o))
+{
+	ErrorData *error = bifang_attempt(inspect, &(Inspection){fcinfo, show});
+
+	AcceptInvalidationMessages();
+	if (!SearchSysCacheExists1(RELOID, PG_GETARG_DATUM(0)))
+		(void) bifang_show_begin(fcinfo);
+	else if (error != NULL)
+		ReThrowError(error);
+	return (Datum) 0;
+}
+
 Datum
 bifang_table_lag(PG_FUNCTION_ARGS)
 {
-	return bifang_inspect_each(fcinfo, show_lag);
+	return inspect_unless_dropped(fcinfo, show_lag);
 }
 
 static void
@@ -251,5 +281,5 @@ show_danger(BifangShow *r, const BifangOptions *o)
 Datum
 bifang_table_danger(PG_FUNCTION_ARGS)
 {
-	return bifang_inspect_each(fcinfo, show_danger);
+	return inspect_unless_dropped(fcinfo, show_danger);
 }
