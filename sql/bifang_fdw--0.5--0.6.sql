@@ -76,49 +76,6 @@ REVOKE ALL ON bifang.iceberg_view FROM PUBLIC;
 SELECT pg_catalog.pg_extension_config_dump('bifang.iceberg_view', '');
 CREATE OR REPLACE TRIGGER guard_restore BEFORE INSERT ON bifang.iceberg_view FOR EACH STATEMENT EXECUTE FUNCTION bifang.guard_restore();
 
--- Dumps and restores ------------------------------------------------------------------------------
-
-CREATE OR REPLACE TRIGGER guard_restore BEFORE INSERT ON bifang.archived_snapshot FOR EACH STATEMENT EXECUTE FUNCTION bifang.guard_restore();
-COMMENT ON TABLE bifang.kept_table IS 'Not used since release 0.6.';
-
-CREATE TABLE bifang.restoring_table (
-	foreign_table oid PRIMARY KEY,
-	state "char" NOT NULL,
-	table_id bigint NOT NULL,
-	takes_catalog boolean NOT NULL,
-	creator bigint NOT NULL,
-	loader bigint NOT NULL
-) USING heap;
-COMMENT ON TABLE bifang.restoring_table IS 'The foreign tables that a dump has created, and whose rows it may still bring.';
-
-CREATE TABLE bifang.replaced_id (
-	kind text,
-	id bigint,
-	PRIMARY KEY (kind, id)
-) USING heap;
-COMMENT ON TABLE bifang.replaced_id IS
-	'The tables, ledgers and changes that the last restore left out of its catalog, because it had their rows.';
-REVOKE ALL ON bifang.restoring_table, bifang.replaced_id FROM PUBLIC;
-
-CREATE FUNCTION bifang.merge_restore() RETURNS trigger
-	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_merge_restore';
-COMMENT ON FUNCTION bifang.merge_restore() IS
-	'Trigger that merges the catalog of a dump with the lake tables that were made for its rows.';
-REVOKE ALL ON FUNCTION bifang.merge_restore() FROM PUBLIC;
-DO $$
-DECLARE
-	part text;
-BEGIN
-	FOREACH part IN ARRAY '{iceberg_tables,catalog,table_alias}'::text[] LOOP
-		EXECUTE pg_catalog.format('CREATE TRIGGER merge_row BEFORE INSERT ON bifang.%1$I FOR EACH ROW EXECUTE FUNCTION bifang.merge_restore();
-			ALTER TABLE bifang.%1$I ENABLE ALWAYS TRIGGER merge_row', part);
-	END LOOP;
-	FOREACH part IN ARRAY '{iceberg_tables,ledger,change,append,tail,tail_keys,row_mark,deleted,primary_key,table_alias,bad_record,job,catalog_intent,archived_snapshot}'::text[] LOOP
-		EXECUTE pg_catalog.format('CREATE TRIGGER merge_rows AFTER INSERT ON bifang.%1$I FOR EACH STATEMENT EXECUTE FUNCTION bifang.merge_restore();
-			ALTER TABLE bifang.%1$I ENABLE ALWAYS TRIGGER merge_rows, ENABLE ALWAYS TRIGGER guard_restore', part);
-	END LOOP;
-END $$;
-
 -- The lease ---------------------------------------------------------------------------------------
 
 CREATE TABLE bifang.lease (
@@ -264,6 +221,26 @@ ALTER TABLE bifang.dropped_table ADD keeps_files boolean NOT NULL DEFAULT false;
 CREATE TABLE bifang.created_table (table_id bigint PRIMARY KEY) USING heap;
 COMMENT ON TABLE bifang.created_table IS 'The lake tables that this database has created since version 0.6. An engine''s drop deletes their files without a purge.';
 REVOKE ALL ON bifang.created_table FROM PUBLIC;
+SELECT pg_catalog.pg_extension_config_dump('bifang.created_table', '');
+CREATE OR REPLACE TRIGGER guard_restore BEFORE INSERT ON bifang.created_table FOR EACH STATEMENT EXECUTE FUNCTION bifang.guard_restore();
+
+-- Where engines create tables and several roles may use a server, one role may write another's tables without a grant.
+DO $$
+DECLARE
+	server name;
+BEGIN
+	FOR server IN UPDATE pg_catalog.pg_foreign_server s SET srvoptions = srvoptions || 'compatibility=0.5'::text
+		WHERE srvfdw IN (SELECT oid FROM pg_catalog.pg_foreign_data_wrapper WHERE fdwhandler = 'bifang.fdw_handler'::regproc)
+			AND EXISTS (SELECT FROM bifang.iceberg_tables WHERE creator IS NOT NULL)
+			AND EXISTS (SELECT FROM pg_catalog.aclexplode(srvacl) WHERE grantee <> srvowner)
+			AND NOT EXISTS (SELECT FROM pg_catalog.pg_options_to_table(srvoptions) WHERE option_name = 'compatibility')
+		RETURNING srvname
+	LOOP
+		RAISE WARNING 'server "%" gets the option compatibility ''0.5''', server
+			USING DETAIL = 'USAGE on it still allows writing the tables that other engines create.',
+				HINT = 'Grant the privileges on those tables instead, and drop the option.';
+	END LOOP;
+END $$;
 
 CREATE TABLE bifang.former_name (
 	catalog_name text NOT NULL,
@@ -353,11 +330,56 @@ CREATE TABLE bifang.suspect_commit (
 CREATE INDEX suspect_commit_table_idx ON bifang.suspect_commit (table_id);
 COMMENT ON TABLE bifang.suspect_commit IS 'The commits of engines whose rows may violate a key or a constraint.';
 REVOKE ALL ON bifang.suspect_commit FROM PUBLIC;
+SELECT pg_catalog.pg_extension_config_dump('bifang.suspect_commit', '');
+CREATE OR REPLACE TRIGGER guard_restore BEFORE INSERT ON bifang.suspect_commit FOR EACH STATEMENT EXECUTE FUNCTION bifang.guard_restore();
 
 CREATE EVENT TRIGGER bifang_on_comment ON ddl_command_end WHEN TAG IN ('COMMENT')
 	EXECUTE FUNCTION bifang.on_table_command();
 COMMENT ON EVENT TRIGGER bifang_on_comment IS 'Gives lake tables the comments of their foreign tables.';
 ALTER EVENT TRIGGER bifang_on_comment ENABLE ALWAYS;
+
+-- Dumps and restores; this follows all tables that are dumped -------------------------------------
+
+CREATE OR REPLACE TRIGGER guard_restore BEFORE INSERT ON bifang.archived_snapshot FOR EACH STATEMENT EXECUTE FUNCTION bifang.guard_restore();
+COMMENT ON TABLE bifang.kept_table IS 'Not used since release 0.6.';
+
+CREATE TABLE bifang.restoring_table (
+	foreign_table oid PRIMARY KEY,
+	state "char" NOT NULL,
+	table_id bigint NOT NULL,
+	takes_catalog boolean NOT NULL,
+	creator bigint NOT NULL,
+	loader bigint NOT NULL
+) USING heap;
+COMMENT ON TABLE bifang.restoring_table IS 'The foreign tables that a dump has created, and whose rows it may still bring.';
+
+CREATE TABLE bifang.replaced_id (
+	kind text,
+	id bigint,
+	PRIMARY KEY (kind, id)
+) USING heap;
+COMMENT ON TABLE bifang.replaced_id IS
+	'The tables, ledgers and changes that the last restore left out of its catalog, because it had their rows.';
+REVOKE ALL ON bifang.restoring_table, bifang.replaced_id FROM PUBLIC;
+
+CREATE FUNCTION bifang.merge_restore() RETURNS trigger
+	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_merge_restore';
+COMMENT ON FUNCTION bifang.merge_restore() IS
+	'Trigger that merges the catalog of a dump with the lake tables that were made for its rows.';
+REVOKE ALL ON FUNCTION bifang.merge_restore() FROM PUBLIC;
+DO $$
+DECLARE
+	part text;
+BEGIN
+	FOREACH part IN ARRAY '{iceberg_tables,catalog,table_alias}'::text[] LOOP
+		EXECUTE pg_catalog.format('CREATE TRIGGER merge_row BEFORE INSERT ON bifang.%1$I FOR EACH ROW EXECUTE FUNCTION bifang.merge_restore();
+			ALTER TABLE bifang.%1$I ENABLE ALWAYS TRIGGER merge_row', part);
+	END LOOP;
+	FOREACH part IN ARRAY '{iceberg_tables,ledger,change,append,tail,tail_keys,row_mark,deleted,primary_key,table_alias,bad_record,job,catalog_intent,archived_snapshot,created_table,suspect_commit}'::text[] LOOP
+		EXECUTE pg_catalog.format('CREATE TRIGGER merge_rows AFTER INSERT ON bifang.%1$I FOR EACH STATEMENT EXECUTE FUNCTION bifang.merge_restore();
+			ALTER TABLE bifang.%1$I ENABLE ALWAYS TRIGGER merge_rows, ENABLE ALWAYS TRIGGER guard_restore', part);
+	END LOOP;
+END $$;
 
 -- The end -----------------------------------------------------------------------------------------
 

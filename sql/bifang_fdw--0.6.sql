@@ -932,6 +932,7 @@ CREATE TABLE bifang.suspect_commit (
 CREATE INDEX suspect_commit_table_idx ON bifang.suspect_commit (table_id);
 COMMENT ON TABLE bifang.suspect_commit IS 'The commits of engines whose rows may violate a key or a constraint.';
 REVOKE ALL ON bifang.suspect_commit FROM PUBLIC;
+SELECT pg_catalog.pg_extension_config_dump('bifang.suspect_commit', '');
 
 -- Views -------------------------------------------------------------------------------------------
 -- A role sees the tables that it could read: those with a foreign table that it may SELECT from, and
@@ -1721,6 +1722,7 @@ ALTER EVENT TRIGGER bifang_on_drop_extension ENABLE ALWAYS;
 CREATE TABLE bifang.created_table (table_id bigint PRIMARY KEY) USING heap;
 COMMENT ON TABLE bifang.created_table IS 'The lake tables that this database has created since version 0.6. An engine''s drop deletes their files without a purge.';
 REVOKE ALL ON bifang.created_table FROM PUBLIC;
+SELECT pg_catalog.pg_extension_config_dump('bifang.created_table', '');
 
 CREATE TABLE bifang.former_name (
 	catalog_name text NOT NULL,
@@ -2131,7 +2133,7 @@ BEGIN
 		EXECUTE pg_catalog.format('CREATE TRIGGER merge_row BEFORE INSERT ON bifang.%1$I FOR EACH ROW EXECUTE FUNCTION bifang.merge_restore();
 			ALTER TABLE bifang.%1$I ENABLE ALWAYS TRIGGER merge_row', part);
 	END LOOP;
-	FOREACH part IN ARRAY '{iceberg_tables,ledger,change,append,tail,tail_keys,row_mark,deleted,primary_key,table_alias,bad_record,job,catalog_intent,archived_snapshot}'::text[] LOOP
+	FOREACH part IN ARRAY '{iceberg_tables,ledger,change,append,tail,tail_keys,row_mark,deleted,primary_key,table_alias,bad_record,job,catalog_intent,archived_snapshot,created_table,suspect_commit}'::text[] LOOP
 		EXECUTE pg_catalog.format('CREATE TRIGGER merge_rows AFTER INSERT ON bifang.%1$I FOR EACH STATEMENT EXECUTE FUNCTION bifang.merge_restore();
 			ALTER TABLE bifang.%1$I ENABLE ALWAYS TRIGGER merge_rows, ENABLE ALWAYS TRIGGER guard_restore', part);
 	END LOOP;

@@ -109,8 +109,8 @@
 	  "{locations}")                                                                               \
 	X(compatibility, "compatibility", COMPATIBILITY, ON_SERVER | ON_TABLE | ON_IMPORT, \
 	  VALUE("current"), ANYONE, ALL, \
-	  "The release whose rules apply to file names, record members, renames and imports. An "      \
-	  "upgrade sets it, so that existing tables keep their meaning.")                              \
+	  "The release whose rules apply to file names, record members, renames, imports and the "     \
+	  "rights of engines. An upgrade sets it, so that existing objects keep their meaning.")       \
 	X(ns, "namespace", TEXT, ON_TABLE, \
 	  TOLD("the schema's name at creation"), ANYONE, LAKES, \
 	  "Namespace of the lake table in the server's catalog.")                                      \

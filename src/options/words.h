@@ -41,7 +41,8 @@ typedef enum BfAlterColumns
 typedef enum BfCompatibility
 {
 	BF_RULES_CURRENT,
-	BF_RULES_0_2
+	BF_RULES_0_2,
+	BF_RULES_0_5
 } BfCompatibility;
 
 typedef enum BfDirectLoad

@@ -31,7 +31,9 @@ static const struct
 			 {"bad_record", "table_id"},
 			 {"job", "table_id"},
 			 {"catalog_intent", "table_id"},
-			 {"archived_snapshot", "table_id"}};
+			 {"archived_snapshot", "table_id"},
+			 {"created_table", "table_id"},
+			 {"suspect_commit", "table_id"}};
 
 /* The rows of a dump can be loaded by their table's owner, who has no rights to the catalog.
  * Returns whether the statement gave a row. */

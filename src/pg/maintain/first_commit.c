@@ -14,7 +14,7 @@ is_untouched(const BifangTable *t)
 {
 	return !bf_has_our_commits(t->ice->metadata) &&
 		   bf_ice_property(t->ice->metadata, BIFANG_ORIGIN_PROPERTY) == NULL &&
-		   t->options.compatibility == BF_RULES_CURRENT;
+		   t->options.compatibility != BF_RULES_0_2;
 }
 
 const BfIceTable *

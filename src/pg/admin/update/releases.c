@@ -33,9 +33,9 @@ alters_lake_table(const BifangOptions *o)
 }
 
 static bool
-has_current_rules(const BifangOptions *o)
+has_later_rules(const BifangOptions *o)
 {
-	return o->compatibility == BF_RULES_CURRENT;
+	return o->compatibility != BF_RULES_0_2;
 }
 
 static bool
@@ -51,7 +51,7 @@ static const struct
 	const char *value;
 	bool (*needs_it)(const BifangOptions *o);
 } rules[] = {{BIFANG_RELEASE_0_1, "alter_columns", "local", alters_lake_table},
-			 {BIFANG_RELEASE_0_2, "compatibility", "0.2", has_current_rules},
+			 {BIFANG_RELEASE_0_2, "compatibility", "0.2", has_later_rules},
 			 {BIFANG_RELEASE_0_3, "direct_load", "false", may_load_directly}};
 
 #define DUMPED_MAX 8

@@ -88,7 +88,7 @@ sub sweep
 sql(q{CREATE ROLE engine IN ROLE pg_read_server_files; CREATE ROLE admin; CREATE ROLE stranger; CREATE ROLE reader; CREATE ROLE guest;
 	GRANT USAGE ON FOREIGN SERVER lake TO engine, admin, stranger; GRANT CREATE ON DATABASE postgres TO engine, admin, guest;
 	ALTER DEFAULT PRIVILEGES FOR ROLE engine GRANT USAGE ON SCHEMAS TO PUBLIC; ALTER DEFAULT PRIVILEGES FOR ROLE engine GRANT SELECT ON TABLES TO reader;
-	CREATE SCHEMA bare AUTHORIZATION engine; CREATE SCHEMA closed});
+	CREATE SCHEMA bare AUTHORIZATION engine; CREATE SCHEMA closed; CREATE SCHEMA given AUTHORIZATION stranger});
 
 # Namespaces
 must(createNamespace => {}, { namespace => $_ }) for ['m'], ['old'], [qw(m nested)];
@@ -115,6 +115,15 @@ drop('bare.heap');
 sql('DROP TABLE bare.heap');
 must(dropNamespace => { namespace => ['bare'] });
 is(sql(q{SELECT to_regnamespace('bare')}), q{}, 'a dropped namespace is no schema');
+$role = 'stranger';
+create('given.a', 'id');
+drop('given.a');
+must(dropNamespace => { namespace => ['given'] });
+must(createNamespace => {}, { namespace => ['given'] });
+create('given.a', 'id');
+is(tables('given'), 'a', 'a schema stays if the role could not create it again');
+drop('given.a');
+$role = 'engine';
 
 # Identifier fields
 create('m.i', 'a! b! c!');
@@ -133,6 +142,14 @@ drop('m.i');
 # Scripts that declare the tables
 create("old.$_", 'id v') for qw(a b c d);
 fill("old.$_", '1, 2') for qw(a c);
+must(createNamespace => {}, { namespace => ['shared'] });
+create('shared.a', 'id');
+like(failure('SET ROLE admin; CREATE SCHEMA IF NOT EXISTS shared; DROP FOREIGN TABLE shared.a'), qr/must[ ]be[ ]owner/x, 'CREATE SCHEMA IF NOT EXISTS takes no schema over');
+is(sql(q{SET ROLE admin; IMPORT FOREIGN SCHEMA shared FROM SERVER lake INTO shared; GRANT CREATE ON SCHEMA shared TO guest;
+	SELECT has_schema_privilege('guest', 'shared', 'CREATE')}), 't', 'but the script can use it, and grant on it');
+create('shared.b', 'id');
+is(sql(q{ALTER TABLE shared.b ALTER id SET DEFAULT 7; IMPORT FOREIGN SCHEMA shared LIMIT TO (b) FROM SERVER lake INTO shared;
+	INSERT INTO shared.b DEFAULT VALUES RETURNING id}), 7, 'IMPORT keeps a default');
 like(failure('SET ROLE guest; CREATE SCHEMA old'), qr/already[ ]exists/x, 'a role without the server takes no schema over');
 is(sql(q{SET ROLE admin; CREATE SCHEMA old; IMPORT FOREIGN SCHEMA old LIMIT TO (a) FROM SERVER lake INTO old; GRANT SELECT ON old.a TO guest;
 	CREATE FOREIGN TABLE old.b (id bigint) SERVER lake; DROP FOREIGN TABLE old.c; IMPORT FOREIGN SCHEMA old EXCEPT (a, b) FROM SERVER lake INTO old;
@@ -194,6 +211,14 @@ drop('m.s');
 create('m.s', 'a c');
 fill('m.s', '1, 2');
 like(failure('TABLE on_s'), qr/column[ ]"b"/x, 'a view that needs a lost column fails');
+is(sql('SET ROLE reader; SELECT a, c FROM m.s'), '1|2', 'the other columns follow');
+like(sql(q{SELECT warnings FROM bifang.lag WHERE foreign_table = 'm.s'::regclass}), qr/cannot[ ]drop[ ]column[ ]b/x, 'with a warning');
+drop('m.s');
+my $retyped = schema('a b c d');
+$retyped->{fields}[0]{type} = 'string';
+must(createTable => at('m.s'), { schema => $retyped });
+fill('m.s', q{'x', 2, 3, 4});
+is(sql('SET ROLE reader; SELECT d FROM m.s'), 4, 'so they do beside a column whose type the view keeps');
 sql('DROP VIEW on_s; CREATE VIEW on_s AS SELECT a FROM m.s');
 drop('m.s');
 create('m.s', 'a c');
@@ -219,11 +244,54 @@ $role = 'stranger';
 create('m.rev', 'id v');
 is(sql('TABLE on_rev; TABLE rev'), "4\n0|4", 'another role does not get its table below the view');
 is(ask(updateTable => at('old.e'), { requirements => [], updates => [] })->{status}, 403, 'nor may it write');
+create('given.b', 'id');
+$role = 'admin';
+is(ask(updateTable => at('given.b'), { requirements => [], updates => [] })->{status}, 403, 'USAGE on the server does not write an automatic table');
+sql(q{ALTER SERVER lake OPTIONS (ADD compatibility '0.5')});
+is(alter('given.b', 'id v')->{status}, 200, 'except by the rules of release 0.5');
+sql('ALTER SERVER lake OPTIONS (DROP compatibility)');
 $role = 'engine';
 move('m.archive', 'm.kept');
 sql('CREATE VIEW on_kept AS SELECT v FROM m.kept');
 create('m.archive', 'id v');
 is(sql('TABLE on_kept'), 4, 'a view on the new name keeps the renamed table');
+
+# The backup's name is too long for SQL.
+my $long = 'm.' . 'y' x 55;
+create($long, 'id');
+sql("GRANT SELECT ON $long TO guest; SELECT bifang.set_primary_key('$long', 'id')");
+create('m.tmp', 'id');
+sql('INSERT INTO m.tmp VALUES (1)');
+move($long, "${long}__dbt_backup");
+move('m.tmp', $long);
+drop("${long}__dbt_backup");
+is(sql("SET ROLE guest; TABLE $long"), 1, 'a table that cannot follow the first rename keeps its grants');
+like(failure("INSERT INTO $long VALUES (1)"), qr/duplicate[ ]key/x, 'and its key');
+
+create('m.guarded', 'v');
+sql(q{ALTER TABLE m.guarded ADD CHECK (v > 0), OPTIONS (ADD check_commits 'true')});
+move('m.guarded', 'm.backup');
+for my $run ([ -1, 400 ], [ -2, 400 ], [ 3, 204 ])
+{
+	ask(dropTable => at($_)) for 'm.tmp', $run->[0] == -2 ? 'm.backup' : ();
+	create('m.tmp', 'v');
+	fill('m.tmp', $run->[0]);
+	is(ask(renameTable => {}, { source => at('m.tmp', 'name'), destination => at('m.guarded', 'name') })->{status}, $run->[1], "check_commits judges the run with $run->[0]");
+}
+drop('m.guarded');
+create('m.guarded', 'v');
+like(failure('INSERT INTO m.guarded VALUES (0)'), qr/check[ ]constraint/x, 'and outlasts a drop and create');
+
+create('m.month', 'id');
+sql('CREATE TABLE months (id int) PARTITION BY LIST (id); ALTER TABLE months ATTACH PARTITION m.month FOR VALUES IN (1); INSERT INTO months VALUES (1)');
+move('m.month', 'm.january');
+create('m.month', 'id');
+is(sql('INSERT INTO m.month VALUES (2); TABLE months'), 1, 'a renamed partition keeps its rows beside a new table of its old name');
+
+sql('CREATE FOREIGN TABLE m.brief (id int) SERVER lake');
+my $brief = sql(q{SELECT 'm.brief'::regclass::oid});
+sql('DROP FOREIGN TABLE m.brief');
+is(failure("SELECT FROM bifang.lag_row($brief) FULL JOIN bifang.lag_danger($brief) ON true"), q{}, 'bifang.lag passes over a table that is dropped while it runs');
 
 # Register
 create('m.r', 'id');
@@ -274,5 +342,6 @@ my $dump = $node->basedir . '/dump.sql';
 $node->command_ok([ qw(pg_dump -f), $dump, 'postgres' ], 'a dump');
 sql('CREATE DATABASE copy');
 is($node->safe_psql('copy', "\\o /dev/null\n\\i $dump\n\\o\nSET ROLE reader; TABLE m.dropped"), 2, 'restores an automatic table with its grants');
+is($node->safe_psql('copy', 'TABLE bifang.created_table ORDER BY 1'), sql('TABLE bifang.created_table ORDER BY 1'), 'and knows whose files a drop may delete');
 
 done_testing();
