@@ -60,7 +60,8 @@ def columns(engine: Engine) -> None:
     check("and the comment", sql("SELECT col_description(%s::regclass, 2)", table), [("kept",)])
     path = sql("SELECT metadata_location FROM bifang.iceberg_tables WHERE table_name = %s", table)[0][0]
     schema = sql("SELECT pg_read_file(%s)::json -> 'schemas' -> -1", path.removeprefix("file://"))[0][0]
-    check("engines keep the key and the comment", (schema.get("identifier-field-ids"), schema["fields"][1].get("doc")), ([1], "kept"))
+    comments = {field["name"]: field["doc"] for field in schema["fields"] if "doc" in field}
+    check("engines keep the key and the comment", (schema.get("identifier-field-ids"), comments), ([1], {"v_old": "kept"}))
     check_table(table)
 
 
@@ -71,6 +72,15 @@ def undo(engine: Engine) -> None:
         for action in "ADD c int", "DROP c", "RENAME id TO i", "RENAME i TO id", "ADD e int":
             check(f"{table}: {action}", engine.run(f"ALTER TABLE lake.public.{table} {action}").get("error"), None)
         check(f"the columns of {table}", sql(f"INSERT INTO {table} VALUES (1, 2) RETURNING to_json({table})"), [({"id": 1, "e": 2},)])
+
+
+def repartitioned(engine: Engine) -> None:
+    sql("CREATE TABLE moved (id int, v int) USING bifang WITH (partition_by = 'truncate(8, id)'); GRANT ALL ON moved TO engine")
+    sql("INSERT INTO moved VALUES (1, 0), (2, 0); SELECT bifang.flush('moved'); SELECT bifang.set_partitioning('moved', 'bucket(3, id)')")
+    update = CHANGES["duckdb"]["merge"].format(t="moved", id=1)
+    check("an update that would double a row of an earlier partitioning is refused", "bifang.optimize" in engine.run(update).get("error", ""), True)
+    sql("SELECT bifang.optimize('moved', rewrite => 'all')")
+    check("it works after a compaction", (engine.run(update).get("error"), sorted(sql("TABLE moved"))), (None, [(1, 1), (2, 0)]))
 
 
 def nested(engine: Engine) -> None:
@@ -113,3 +123,4 @@ def run(engine: Engine) -> None:
         nested(engine)
     if engine.name == "duckdb":
         undo(engine)
+        repartitioned(engine)

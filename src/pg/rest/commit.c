@@ -10,6 +10,7 @@
 #include "miscadmin.h"
 
 #include "iceberg/serve/bare_schema.h"
+#include "iceberg/serve/misfiled_deletes.h"
 #include "iceberg/serve/serve.h"
 #include "iceberg/serve/validate.h"
 #include "iceberg/table/table.h"
@@ -155,13 +156,12 @@ move_pointer(BifangRest *r, const BifangLakeTable *row, BfStore *store, const Bf
 }
 
 static BfStatus
-plan_main(BfArena *a, BfIceCache *cache, const BfIceTable *t, BfError *err)
+plan_main(BfArena *a, BfIceCache *cache, const BfIceTable *t, BfIcePlan **plan, BfError *err)
 {
 	BfIceScan scan = {.cache = cache};
-	BfIcePlan *plan;
 
 	BF_TRY(bf_ice_at_resolve(t, &(BfIceAt){.kind = BF_ICE_AT_CURRENT}, &scan.point, err));
-	return bf_ice_plan_scan(a, t, &scan, &plan, err);
+	return bf_ice_plan_scan(a, t, &scan, plan, err);
 }
 
 /* Checks that a table can be read after an engine's commit. PostgreSQL's queries go on, so they
@@ -172,9 +172,14 @@ check_still_readable(BfArena *a, BfIceCache *cache, const BfIceTable *before,
 					 const BfIceTable *after, BfError *err)
 {
 	BfError old_err = {0};
-	const BfStatus status = plan_main(a, cache, after, err);
-	const BfStatus old_status = status != BF_OK ? plan_main(a, cache, before, &old_err) : BF_OK;
+	BfIcePlan *plan;
+	const BfStatus status = plan_main(a, cache, after, &plan, err);
+	BfStatus old_status;
 
+	if (status == BF_OK)
+		return bf_ice_check_delete_specs(a, after, plan, before->metadata->last_sequence_number,
+										 err);
+	old_status = plan_main(a, cache, before, &plan, &old_err);
 	if (old_status == BF_OK)
 		return status;
 	if (old_status == BF_ERR_UNSUPPORTED || old_status == BF_ERR_CORRUPT ||
