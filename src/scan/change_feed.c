@@ -3,6 +3,7 @@
  */
 #include "scan/change_feed.h"
 
+#include "iceberg/commit/take_back.h"
 #include "iceberg/table/columns.h"
 #include "iceberg/spec/shared.h"
 #include "iceberg/table/boundary.h"
@@ -200,6 +201,8 @@ add_of_others(BfChangeFeed *f, int32_t n_snapshots, BfError *err)
 
 		BF_TRY(bf_check_cancel(bf_arena_host(f->arena), err));
 		BF_TRY(bf_map_put_number(&f->on_main, at->id, 0, &unused, err));
+		if (bf_ice_summary(at, BF_ICE_REPAIR) != NULL)
+			REFUSE(f, err, "Snapshot %lld has repaired lost files.", (long long) at->id);
 		if (effect != BF_ICE_APPENDS)
 			run = NULL;
 		else if (run == NULL)

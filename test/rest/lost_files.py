@@ -5,6 +5,7 @@ import os
 from pathlib import Path
 from typing import Any
 
+import psycopg2
 import read_all
 from read_all import check
 
@@ -74,7 +75,29 @@ def lose(engine: Any, commit: str, loss: str, *, later: bool) -> None:
     check(f"{table}: bifang.check", sql(f"SELECT * FROM bifang.check('{table}') WHERE severity = 'error'"), [])
 
 
+def lose_partitions(engine: Any) -> None:
+    """The commit has two snapshots, and each has the only file of a partition's directory."""
+    table = f"lost_partitions_{engine.name}"
+    sql(f"CREATE FOREIGN TABLE {table} (id int NOT NULL, v int) SERVER lake OPTIONS (partition_by 'v'); GRANT ALL ON {table} TO engine")
+    sql(f"INSERT INTO {table} VALUES (1, 0), (11, 0); SELECT bifang.flush('{table}')")
+    before = set(LAKE.glob(f"{table}/**/*.parquet"))
+    [(position,)] = sql(f"SELECT bifang.position('{table}')")
+    check(f"{table}: the engine commits", engine.run(COMMITS[engine.name]["overwrite"].format(t=table)).get("error"), None)
+    for path in set(LAKE.glob(f"{table}/**/*.parquet")) - before:
+        path.unlink()
+    sql(f"SELECT bifang.repair('{table}')")
+    check(f"{table}: the rows after the repair", sorted(sql(f"TABLE {table}")), [(1, 0), (11, 0)])
+    code = None
+    try:
+        sql(f"SET bifang.changes_since = '{position}'; TABLE {table}")
+    except psycopg2.Error as error:
+        code = error.pgcode
+    check(f"{table}: the change feed asks for a new position", code, "55000")
+
+
 def run(engine: Any) -> None:
+    if engine.name == "pyiceberg":
+        lose_partitions(engine)
     losses = os.environ.get("REST_LOSSES", "").split() or LOSSES
     for commit, loss, later in itertools.product(COMMITS.get(engine.name, ()), losses, (False, True)):
         # A later snapshot has a list of its own.

@@ -78,6 +78,16 @@ is_step(const BfIceFileHistory *h, int32_t age)
 	return has_older;
 }
 
+int32_t
+bf_ice_commit_age(const BfIceFileHistory *h, int64_t snapshot_id)
+{
+	int32_t age = bf_ice_history_age(h, snapshot_id);
+
+	while (is_step(h, age))
+		age--;
+	return age;
+}
+
 /* Sets `was_before` for the files of the snapshot at this age, and for no others. */
 static void
 mark_files_at(const BfIceFileHistory *h, int32_t age)

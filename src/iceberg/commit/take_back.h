@@ -47,6 +47,8 @@ extern BfStatus bf_ice_plan_take_back(BfArena *a, const BfIceTable *t, BfIceTake
 
 /* Returns true if the snapshot is another engine's, and has not expired. */
 extern bool bf_ice_is_engines_commit(const BfIceFileHistory *h, int64_t snapshot_id);
+/* Returns the age of the last snapshot of the commit that has brought this snapshot. */
+extern int32_t bf_ice_commit_age(const BfIceFileHistory *h, int64_t snapshot_id);
 
 /* Returns true if the repair brings the file back into the table. */
 static inline bool

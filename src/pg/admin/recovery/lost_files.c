@@ -61,7 +61,7 @@ check_directories(const Repair *r)
 	const BfLocation *location = &r->t->ice->location;
 	BifangListing *listing = bifang_listing(location->store);
 	const char *proven = "";
-	int64 commit = -1;
+	int32 commit = -1;
 
 	for (const BfIceTrackedList *l = h->all; l != NULL; l = l->next)
 	{
@@ -71,10 +71,10 @@ check_directories(const Repair *r)
 		if (strcmp(dir, proven) == 0 || bifang_names_in(listing, dir) != NIL)
 			proven = dir;
 		else if (f->is_undone && bf_ice_is_engines_commit(h, f->entry.snapshot_id) &&
-				 (commit == -1 || commit == f->entry.snapshot_id) &&
+				 (commit == -1 || commit == bf_ice_commit_age(h, f->entry.snapshot_id)) &&
 				 bf_path_is_below(bf_location_root(location), dir) &&
 				 (bf_is_uri(dir) || bifang_listing_stat(listing, dir).kind == BF_PATH_DIR))
-			commit = f->entry.snapshot_id;
+			commit = bf_ice_commit_age(h, f->entry.snapshot_id);
 		else
 			refuse_directory(dir);
 	}
