@@ -4,6 +4,7 @@
 #include "iceberg/serve/backdate.h"
 
 #include "base/minmax.h"
+#include "base/same_text.h"
 #include "iceberg/commit/commit_thin.h"
 #include "iceberg/spec/internal.h"
 #include "iceberg/table/history.h"
@@ -26,16 +27,34 @@ bf_ice_is_no_state(const BfIceMetadata *m, const BfIceSnapshot *s)
 	return true;
 }
 
-/* The time from which the client is to read a snapshot. The one before it has `previous_ms`. */
+/* Returns the logged time of the last snapshot before the log's entry `at` that changed rows. */
 static int64_t
-date_of(const BfIceSnapshot *s, int64_t logged_ms, int64_t previous_ms, int64_t latest_ms)
+previous_change_ms(const BfIceMetadata *m, int32_t at)
 {
+	while (at-- > 0)
+	{
+		const BfIceSnapshot *s = bf_ice_snapshot(m, m->snapshot_log.ids[at]);
+
+		if (s == NULL || !(bf_ice_is_barrier(s) || bf_same_text(s->operation, "replace")))
+			return m->snapshot_log.ms[at];
+	}
+	return 0;
+}
+
+/* Returns the time from which the client is to read the snapshot of the log's entry `at`. */
+static int64_t
+date_of(const BfIceMetadata *m, int32_t at, int64_t latest_ms)
+{
+	const BfIceSnapshot *s = bf_ice_snapshot(m, m->snapshot_log.ids[at]);
+	const int64_t logged_ms = m->snapshot_log.ms[at];
+	const int64_t previous_ms = at > 0 ? m->snapshot_log.ms[at - 1] : 0;
 	BfIceChanged changed;
+	int64_t earliest_ms;
 
 	if (s == NULL || logged_ms > s->timestamp_ms || bf_ice_summary(s, BF_ICE_WRITER) == NULL)
 		return logged_ms;
 	/* A compaction changes no row, and a commit that is based on its parent could conflict. */
-	if (s->operation != NULL && strcmp(s->operation, "replace") == 0)
+	if (bf_same_text(s->operation, "replace"))
 		return previous_ms < logged_ms && bf_ice_gap(s).ancestor_id == s->parent_id
 				   ? previous_ms + 1
 				   : logged_ms;
@@ -43,6 +62,11 @@ date_of(const BfIceSnapshot *s, int64_t logged_ms, int64_t previous_ms, int64_t 
 	if (changed.first_ms == 0)
 		changed.first_ms = BF_MAX(previous_ms, FLUSH_MS) - FLUSH_MS;
 	changed.first_ms = BF_MAX(changed.first_ms, latest_ms - TRANSACTION_MS);
+	/* A flush has all earlier snapshots' changes, which time travel must not get too soon. */
+	earliest_ms = previous_change_ms(m, at);
+	earliest_ms =
+		earliest_ms < latest_ms - TRANSACTION_MS ? earliest_ms + 1 : latest_ms - TRANSACTION_MS;
+	changed.last_ms = BF_MAX(changed.last_ms, earliest_ms);
 	changed.last_ms = BF_MIN(changed.last_ms, logged_ms);
 	return BF_MIN(changed.first_ms, changed.last_ms);
 }
@@ -65,7 +89,7 @@ bf_ice_backdate(const BfIceMetadata *m, int64_t latest_ms, BfError *err)
 	for (int32_t i = log->n; i-- > 0;)
 	{
 		const BfIceSnapshot *s = bf_ice_snapshot(m, log->ids[i]);
-		const int64_t own_ms = date_of(s, log->ms[i], i > 0 ? log->ms[i - 1] : 0, latest_ms);
+		const int64_t own_ms = date_of(m, i, latest_ms);
 		const int64_t ms = BF_MIN(own_ms, limit_ms);
 
 		BF_TRY(set_time(m, "snapshot-log", (size_t) i, ms, err));

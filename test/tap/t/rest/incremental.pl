@@ -162,6 +162,17 @@ for my $n (1, 1, 1, 3)
 	is((ancestors(load()))[0]{'snapshot-id'}, $ids[0], "an engine's expiry of the oldest $n takes no other snapshot");
 }
 is(read_from($reader, load()) . q{ } . read_from($reader, file()), 'all error', 'and a stream goes on through the archive');
+
+# DuckDB gets each flush with the time of its changes. Here those are older than the flush before.
+sql(q{BEGIN; INSERT INTO e VALUES (-2, 0); PREPARE TRANSACTION 'slow'});
+$clock->pass_time(10);
+my $before_ms = sql('SELECT (extract(epoch FROM now()) * 1000)::bigint');
+$clock->pass_time(2);
+my $quick = flush_rounds(1, 0)->{id};
+sql(q{COMMIT PREPARED 'slow'});
+sql("CALL bifang.rest_flush('lake', '$table')");
+$clock->pass_time(100);
+cmp_ok((first { $_->{'snapshot-id'} == $quick } @{ load(clientAgeMs => 1)->{'snapshot-log'} })->{'timestamp-ms'}, '>', $before_ms, 'a long transaction dates no other flush back');
 is(sql(q{SELECT kind, error FROM bifang.jobs WHERE error IS NOT NULL; SELECT * FROM bifang.check() WHERE severity <> 'notice'}), q{}, 'no job has failed');
 $clock->finish;
 done_testing();
