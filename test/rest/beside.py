@@ -216,7 +216,7 @@ def kill(program: Program, n: int) -> None:
 
 
 def work(engine: Engine, program: Program, table: str) -> set[int]:
-    """Returns the ids that PostgreSQL has inserted."""
+    """Returns the ids that PostgreSQL and the engine's INSERT have added. Iceberg's incremental readers pass over a MERGE."""
     numbers = itertools.count()
     with application(table):
         errors = [error for _ in range(STATEMENTS) if (error := change(engine, table, next(numbers)))]
@@ -233,7 +233,7 @@ def work(engine: Engine, program: Program, table: str) -> set[int]:
             wait_until("the engine writes again", lambda: change(engine, table, next(numbers)) is None)
     compare(engine, table, "at the end")
     check_table(table)
-    return {id for (id,) in sql(f"SELECT id FROM {table}_twin WHERE id > {FIRST_ROWS}")}
+    return {id for (id,) in sql(f"SELECT id FROM {table}_twin WHERE id > {FIRST_ROWS} OR (id < 0 AND v = 0)")}
 
 
 INCREMENTS = {
