@@ -309,17 +309,19 @@ former_of(const List *formers, Oid relid)
 }
 
 /*
- * Returns the renamed lake table's managed table if that gets the new name, or else InvalidOid. It
- * gives way to a managed table that has waited for the name.
+ * Returns the renamed lake table's managed table if that gets the new name, or else InvalidOid. An
+ * automatic table gives way to the tables that have waited for the name.
  */
 static Oid
 rename_managed(BifangRest *r, Oid relid, BifangName name, const List *waiting)
 {
-	if (!OidIsValid(managed_among(waiting)))
-		return bifang_rest_rename_relation(r, relid, name) ? relid : InvalidOid;
-	if (bifang_automatic_is_unused(relid))
+	const bool has_rival = OidIsValid(managed_among(waiting));
+
+	if (!has_rival && bifang_rest_rename_relation(r, relid, name))
+		return relid;
+	if (waiting != NIL && bifang_automatic_is_unused(relid))
 		bifang_automatic_discard(relid);
-	else
+	else if (has_rival)
 		bifang_stop_managing(relid);
 	return InvalidOid;
 }

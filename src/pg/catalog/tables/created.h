@@ -1,6 +1,6 @@
 /*
  * pg/catalog/tables/created.h: rows of bifang.created_table: the lake tables that this database has
- * created since version 0.6. A table that was registered, undropped or restored has no row.
+ * created since version 0.6. A table that was registered or undropped has no row.
  */
 #ifndef BIFANG_PG_CATALOG_TABLES_CREATED_H
 #define BIFANG_PG_CATALOG_TABLES_CREATED_H

@@ -196,8 +196,13 @@ bifang_comment_note(const CommentStmt *stmt)
 	target = get_object_address(stmt->objtype, stmt->object, &rel, ShareUpdateExclusiveLock, true);
 	if (rel != NULL)
 		relation_close(rel, NoLock);
-	if (bifang_create_on_ddl && target.objectSubId >= 0 && bifang_table_is_ours(target.objectId) &&
-		(bifang_dump_form() == BIFANG_DUMP_NONE || bifang_restoring_find(target.objectId) == NULL))
+	if (!bifang_create_on_ddl || target.objectSubId < 0 || !bifang_table_is_ours(target.objectId) ||
+		(bifang_dump_form() != BIFANG_DUMP_NONE && bifang_restoring_find(target.objectId) != NULL))
+		return;
+	/* A transaction with one snapshot cannot change a lake table after another one's flush. */
+	if (IsolationUsesXactSnapshot())
+		publish((Publishing){target.objectId, bms_make_singleton(target.objectSubId)});
+	else
 		note_comment(target.objectId, target.objectSubId);
 }
 

@@ -5,11 +5,11 @@
  * Such a statement succeeds, and its role owns the object, as if the catalog had not created it:
  *
  *   CREATE SCHEMA           takes the schema over. The engine's role keeps USAGE and CREATE. With
- *                           IF NOT EXISTS, the statement's role gets those two in place of the
- * schema. CREATE FOREIGN TABLE    replaces an unused automatic table, and keeps the privileges on
- * it. IMPORT FOREIGN SCHEMA   does the same, and skips an automatic table that is in use. A
- * superuser needs no ownership, so the engine keeps it and can alter the columns. DROP FOREIGN
- * TABLE      with IF EXISTS skips another role's automatic table.
+ *                           IF NOT EXISTS, the owner stays, and the statement's role gets those.
+ *   CREATE FOREIGN TABLE    replaces an unused automatic table, and keeps the privileges on it.
+ *   IMPORT FOREIGN SCHEMA   does the same, and skips an automatic table that is in use. A superuser
+ *                           needs no ownership, so the engine keeps it and can alter the columns.
+ *   DROP FOREIGN TABLE      with IF EXISTS skips another role's automatic table.
  *
  * The role needs USAGE on the server, which opens all lake tables to it anyway. The work is done at
  * the statement's start. PostgreSQL then checks the statement's own privileges, and its error

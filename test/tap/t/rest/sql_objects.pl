@@ -256,6 +256,14 @@ sql('CREATE VIEW on_kept AS SELECT v FROM m.kept');
 create('m.archive', 'id v');
 is(sql('TABLE on_kept'), 4, 'a view on the new name keeps the renamed table');
 
+create('m.imported', 'id');
+sql('IMPORT FOREIGN SCHEMA m LIMIT TO (imported) FROM SERVER lake INTO m');
+create('m.tmp', 'id');
+move('m.imported', 'm.backup');
+move('m.tmp', 'm.imported');
+drop('m.backup');
+unlike(tables('m'), qr/tmp|backup/x, 'a swap below an imported table leaves no other table');
+
 # The backup's name is too long for SQL.
 my $long = 'm.' . 'y' x 55;
 create($long, 'id');
