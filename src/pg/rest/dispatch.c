@@ -8,6 +8,8 @@
  */
 #include "pg/rest/internal.h"
 
+#include <malloc.h>
+
 #include "access/htup_details.h"
 #include "access/xact.h"
 #include "access/xlog.h"
@@ -38,6 +40,8 @@ PG_FUNCTION_INFO_V1(bifang_rest_request);
 PG_FUNCTION_INFO_V1(bifang_rest_flush);
 
 #define WAIT_MS_DEFAULT 10000
+#define LONG_ANSWER_BYTES (256 * 1024)
+#define RETAINED_BYTES (32 * 1024 * 1024)
 
 typedef struct Operation
 {
@@ -332,6 +336,19 @@ parse_parameters(BfArena *arena, Jsonb *parameters)
 						 (BfView){(const uint8_t *) text, strlen(text)}, "parameters");
 }
 
+/*
+ * A long answer is copied several times on its way out, and a dashboard asks for it each second.
+ * glibc would return that memory to the system each time, and the page faults would double a load.
+ */
+static void
+retain_freed_memory(void)
+{
+#ifdef M_TRIM_THRESHOLD
+	(void) mallopt(M_MMAP_THRESHOLD, RETAINED_BYTES / 2);
+	(void) mallopt(M_TRIM_THRESHOLD, RETAINED_BYTES);
+#endif
+}
+
 /* `parameters` may be NULL. */
 static Datum
 answer(FunctionCallInfo fcinfo, Call call, Jsonb *parameters)
@@ -348,6 +365,8 @@ answer(FunctionCallInfo fcinfo, Call call, Jsonb *parameters)
 	error = bifang_attempt(run_operation, &call);
 	if (error != NULL && r->status < 400)
 		answer_error(r, error);
+	if (r->answer.len > LONG_ANSWER_BYTES)
+		retain_freed_memory();
 	values[0] = Int32GetDatum(r->status);
 	nulls[1] = r->etag == NULL;
 	values[1] = CStringGetTextDatum(nulls[1] ? "" : r->etag);

@@ -7,6 +7,7 @@
 #define BODIES_BYTES_MAX ((size_t) 32 << 20)
 #define ANSWERS_BYTES_MAX ((size_t) 32 << 20)
 #define MAPPED_BYTES_MIN (128 * 1024)
+#define SPARE_BYTES_MAX ((size_t) 8 << 20)
 
 typedef struct Budget
 {
@@ -20,11 +21,27 @@ static Budget budgets[] = {
 	[BFI_MEMORY_ANSWERS] = {0, SIZE_MAX},
 };
 
+/* The last large block that was freed. A dashboard's next answer has the same size, and finds its
+ * pages mapped. */
+static void *spare;
+static size_t spare_size;
+
+static void *
+take_block(size_t size)
+{
+	void *p = spare;
+
+	if (p == NULL || size != spare_size)
+		return malloc(size);
+	spare = NULL;
+	return p;
+}
+
 static void *
 allocate(const BfHost *h, size_t size)
 {
 	Budget *budget = h->ctx;
-	void *p = size <= budget->bytes_max - budget->used ? malloc(size) : NULL;
+	void *p = size <= budget->bytes_max - budget->used ? take_block(size) : NULL;
 
 	if (p != NULL)
 		budget->used += size;
@@ -37,7 +54,14 @@ release(const BfHost *h, void *p, size_t size)
 	Budget *budget = h->ctx;
 
 	budget->used -= size;
-	free(p);
+	if (size < MAPPED_BYTES_MIN || size > SPARE_BYTES_MAX)
+	{
+		free(p);
+		return;
+	}
+	free(spare);
+	spare = p;
+	spare_size = size;
 }
 
 static const BfHost hosts[] = {
