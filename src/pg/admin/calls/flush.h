@@ -6,6 +6,8 @@
 
 #include "postgres.h"
 
+#include "nodes/pg_list.h"
+
 #include "pg/maintain/optimize/optimize.h"
 
 /* Flushes one table, with the checks and locks of bifang.flush(), and adds the result to `sum`. */
