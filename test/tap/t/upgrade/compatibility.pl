@@ -26,7 +26,7 @@ sub restore
 sub as_dump_of
 {
 	my ($version, $dump) = @_;
-	my $known = 'iceberg_\w+|ledger|ledger_id_seq|append|job|job_id_seq|catalog|catalog_share|tail|tail_keys|change|change_id_seq|deleted';
+	my $known = 'iceberg_tables\w*|iceberg_namespace_properties|ledger|ledger_id_seq|append|job|job_id_seq|catalog|catalog_share|tail|tail_keys|change|change_id_seq|deleted';
 
 	$known .= '|bad_record|mirror|primary_key|table_alias|dropped_table|catalog_intent|catalog_intent_id_seq' if $version eq '0.3';
 	$dump =~ s/^COPY\ bifang[.](?!(?:$known)\ ).*?^\\[.]$//gmsx;
