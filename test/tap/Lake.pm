@@ -36,6 +36,19 @@ sub lakes_in_store
 my $run = \&PostgreSQL::Test::Utils::system_or_bail;
 my $clusters = 0;
 
+# PostgreSQL 15 sorts all settings again for each one that a library defines, unless the configuration already names it. That is half
+# of a short session's work, so the templates name our flags and numbers with their defaults. Earlier releases lack some of them.
+sub name_defaults
+{
+	my ($template) = @_;
+	my $sql = qq{LOAD 'bifang_fdw'; COPY (SELECT name || ' = ' || boot_val FROM pg_settings WHERE name LIKE 'bifang.%' AND vartype <> 'string') }
+		. qq{TO PROGRAM 'cat >>postgresql.conf'\n};
+
+	return if $ENV{BIFANG_RELEASES} || slurp_file("$template/PG_VERSION") != 15;
+	IPC::Run::run([ qw(postgres --single -F -c exit_on_error=on -D), $template, 'postgres' ], '<', \$sql) or die "the settings cannot be listed\n";
+	return;
+}
+
 sub copy_or_run
 {
 	my ($data, @command) = @_;
@@ -45,7 +58,11 @@ sub copy_or_run
 	return $run->(@command) if $command[0] ne 'initdb';
 	open(my $lock, '>', "$template.lock") or die "$template.lock: $!";
 	flock($lock, LOCK_EX);
-	$run->(map { $_ eq $data ? $template : $_ } @command) unless -d $template;
+	unless (-d $template)
+	{
+		$run->(map { $_ eq $data ? $template : $_ } @command);
+		name_defaults($template);
+	}
 	close $lock;
 	return $run->('cp', '-a', $template, $data);
 }
