@@ -29,8 +29,8 @@ tidy() {
 		checks=('--checks=-clang-analyzer-*')
 	fi
 	# With assertions the analyzer knows what the code may rely on. Its default budget of 225,000 states
-	# for a function would take a third of a CI run.
-	clang-tidy --quiet "${checks[@]}" "$1" -- "${flags[@]}" -DBF_DEBUG -Xclang -analyzer-config -Xclang max-nodes=40000
+	# for a function would take a third of a CI run. Huge pages save most of its page faults.
+	GLIBC_TUNABLES=glibc.malloc.hugetlb=1 clang-tidy --quiet "${checks[@]}" "$1" -- "${flags[@]}" -DBF_DEBUG -Xclang -analyzer-config -Xclang max-nodes=40000
 }
 
 # lint FILE ...: takes one file, or several Perl files. If several fail together, each is judged alone.
