@@ -159,10 +159,15 @@ tap() {
 }
 
 # What depends most on the server's version: the planner, DDL and logical decoding. Arguments replace its TAP files.
+# --quick leaves out the long files that the default server also runs in full.
 sql() {
-	local files=(dml/row_locks queries/{answers,repeats,vectors,joins,stacks,correlated,reruns,run_constants,written_order} mirrors/{single,migrations,types,source,standby}
-		sql/new_sql upgrade/{compatibility,newer_extension} feeds/unenforced worker/{pool,monitoring,pool_faults} security/authors)
-	[ $# = 0 ] || files=("$@")
+	local files=(dml/row_locks queries/{answers,vectors,joins,reruns,run_constants,written_order} mirrors/{single,migrations,source,standby}
+		sql/new_sql upgrade/{compatibility,newer_extension} feeds/unenforced worker/monitoring security/authors)
+	case ${1:-} in
+		"") files+=(queries/{repeats,stacks,correlated} mirrors/types worker/{pool,pool_faults}) ;;
+		--quick) ;;
+		*) files=("$@") ;;
+	esac
 	# The vector engine builds plan nodes, slots and Datums of its own.
 	[ "${PG:-}" != cassert ] || files+=(scan/threads queries/{functions,regexes,aggregate_cache,long_numerics,guards})
 	{
