@@ -159,7 +159,7 @@ tap() {
 }
 
 # What depends most on the server's version: the planner, DDL and logical decoding. Arguments replace its TAP files.
-# --quick leaves out the long files that the default server also runs in full.
+# --quick leaves out the longest files, which other suites run on the default server.
 sql() {
 	local files=(dml/row_locks queries/{answers,vectors,joins,reruns,run_constants,written_order} mirrors/{single,migrations,source,standby}
 		sql/new_sql upgrade/{compatibility,newer_extension} feeds/unenforced worker/monitoring security/authors)

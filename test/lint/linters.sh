@@ -29,7 +29,7 @@ tidy() {
 		checks=('--checks=-clang-analyzer-*')
 	fi
 	# With assertions the analyzer knows what the code may rely on. Its default budget of 225,000 states
-	# for a function would take a third of a CI run. Huge pages save most of its page faults.
+	# for a function would take a third of a CI run. Huge pages make clang-tidy faster.
 	GLIBC_TUNABLES=glibc.malloc.hugetlb=1 clang-tidy --quiet "${checks[@]}" "$1" -- "${flags[@]}" -DBF_DEBUG -Xclang -analyzer-config -Xclang max-nodes=40000
 }
 

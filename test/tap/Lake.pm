@@ -36,15 +36,16 @@ sub lakes_in_store
 my $run = \&PostgreSQL::Test::Utils::system_or_bail;
 my $clusters = 0;
 
-# PostgreSQL 15 sorts all settings again for each one that a library defines, unless the configuration already names it. That is half
-# of a short session's work, so the templates name our flags and numbers with their defaults. Earlier releases lack some of them.
+# PostgreSQL 15 sorts all settings again for each one that a library defines, unless the configuration already names it. That is a third
+# of a short session's work, so the templates name our flags and numbers with their defaults.
 sub name_defaults
 {
 	my ($template) = @_;
 	my $sql = qq{LOAD 'bifang_fdw'; COPY (SELECT name || ' = ' || boot_val FROM pg_settings WHERE name LIKE 'bifang.%' AND vartype <> 'string') }
 		. qq{TO PROGRAM 'cat >>postgresql.conf'\n};
 
-	return if $ENV{BIFANG_RELEASES} || slurp_file("$template/PG_VERSION") != 15;
+	# An earlier release lacks some of the settings, and a mirror's source from another installation lacks the library.
+	return if $ENV{BIFANG_RELEASES} || $ENV{BIFANG_SOURCE_PREFIX} || slurp_file("$template/PG_VERSION") != 15;
 	IPC::Run::run([ qw(postgres --single -F -c exit_on_error=on -D), $template, 'postgres' ], '<', \$sql) or die "the settings cannot be listed\n";
 	return;
 }
