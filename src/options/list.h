@@ -212,6 +212,9 @@
 	X(feed_paused, "feed_paused", BOOL, ON_TABLE, \
 	  VALUE("false"), ANYONE, CLUSTERS, \
 	  "The topic is not ingested. Queries still show its records.")                                \
+	X(consumer_group, "consumer_group", TEXT, ON_TABLE, \
+	  NO_DEFAULT, ANYONE, CLUSTERS, \
+	  "A consumer group to which a feed reports its offsets, for monitors of lag.")                \
 	X(envelope, "envelope", ENVELOPE, ON_TABLE, \
 	  VALUE("none"), ANYONE, CLUSTERS, \
 	  "With debezium, the values of a topic that feeds a lake table are Debezium's change " \
@@ -327,6 +330,10 @@
 	X(ingest_age, "ingest_age", SECONDS, ON_SERVER | ON_TABLE, \
 	  TOLD("setting bifang.worker_ingest_age"), ANYONE, LAKES, \
 	  "Seconds between two ingestions of the topics that feed the table.")                         \
+	X(verify_interval, "verify_interval", SECONDS, ON_SERVER | ON_TABLE, \
+	  NO_DEFAULT, ANYONE, LAKES, \
+	  "Seconds between two comparisons of a mirror with its source, or of a fed table with its "   \
+	  "topics.")                                                                                   \
 	X(settle_age, "settle_age", SECONDS, ON_SERVER | ON_TABLE, \
 	  TOLD("setting bifang.worker_settle_age"), ANYONE, LAKES, \
 	  "Seconds after which the rows of small transactions move from bifang.tail to files.")        \
