@@ -117,6 +117,62 @@ GRANT SELECT ON bifang.leases TO pg_read_all_stats;
 COMMENT ON FUNCTION bifang.adopt(boolean) IS
 	'Makes this database the owner of its tables after a restore or pg_upgrade, and returns the number of their directories. It refuses an owner that is still running, unless forced.';
 
+-- Checks and alerts of mirrors --------------------------------------------------------------------
+
+ALTER TABLE bifang.mirror ADD former_names text[], ADD acknowledged text[], ADD verified_at timestamptz, ADD checked_at timestamptz,
+	ADD rests_until timestamptz, ADD checked_shape bigint, ADD checked_snapshot bigint, ADD checked_sequence bigint,
+	ADD differs boolean, ADD probation integer, ADD missing_columns text[];
+ALTER TABLE bifang.schema_mirror_table ADD former_names text[], ADD acknowledged text[], ADD verified_at timestamptz, ADD checked_at timestamptz,
+	ADD rests_until timestamptz, ADD checked_shape bigint, ADD checked_snapshot bigint, ADD checked_sequence bigint,
+	ADD differs boolean, ADD probation integer, ADD missing_columns text[];
+
+CREATE FUNCTION bifang.acknowledge_mirror("table" regclass) RETURNS integer
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_acknowledge_mirror';
+COMMENT ON FUNCTION bifang.acknowledge_mirror(regclass) IS
+	'Accepts the present causes of a mirror''s alerts differs and stale, so that bifang.lag shows only new ones. Returns their number.';
+
+CREATE OR REPLACE VIEW bifang.mirrors WITH (security_barrier) AS
+SELECT m.target AS foreign_table, CASE WHEN m.is_local THEN m.source END AS source, m.slot_name, m.applied_lsn, m.applied_at,
+	CASE WHEN NOT m.is_local THEN coalesce(m.slot_status, 'missing')
+		WHEN s.slot_name IS NULL THEN 'missing' ELSE coalesce(s.wal_status, 'lost') END AS slot_status,
+	CASE WHEN NOT m.is_local THEN m.lag_bytes
+		WHEN s.restart_lsn IS NOT NULL THEN greatest(w.lsn - m.applied_lsn, 0)::bigint END AS lag_bytes,
+	CASE WHEN NOT m.is_local THEN m.wal_bytes
+		WHEN s.wal_status <> 'lost' THEN greatest(w.lsn - s.restart_lsn, 0)::bigint END AS wal_bytes,
+	m.target_schema, m.source_name, m.state, CASE WHEN r.may_read OR m.error IS NULL THEN m.error ELSE '(hidden)' END AS error,
+	m.verified_at
+FROM (
+	SELECT target, source, slot_name, applied_lsn, applied_at, true AS is_local, NULL AS slot_status, NULL::bigint AS lag_bytes,
+		NULL::bigint AS wal_bytes, NULL::regnamespace AS target_schema, source::text AS source_name,
+		CASE WHEN f.relid IS NOT NULL THEN 'stopped' WHEN leaves[2] = 0 THEN 'copying' ELSE 'following' END AS state, f.error, NULL::oid AS owner,
+		verified_at
+	FROM bifang.mirror LEFT JOIN (
+		SELECT b.relid, w.error, w.started_at
+		FROM bifang.work w JOIN bifang.bound_table b USING (table_id)
+		WHERE w.kind = 'ingest' AND w.failures > CASE WHEN w.ended_at IS NOT NULL THEN 0 WHEN w.error = 'it did not end' THEN 2 ELSE 1 END
+	) f ON f.relid = target AND f.started_at > applied_at
+	UNION ALL
+	SELECT nullif(t.target, 0)::regclass, t.source::regclass, s.slot_name,
+		nullif(CASE WHEN t.state > 0 THEN t.applied_lsn ELSE s.applied_lsn END, '0/0'),
+		CASE WHEN t.state > 0 THEN t.applied_at ELSE s.applied_at END, s.source_server = 0, s.slot_status,
+		s.lag_bytes + CASE WHEN t.state > 0 AND t.target <> 0 AND t.applied_lsn <> '0/0' THEN (s.applied_lsn - t.applied_lsn)::bigint ELSE 0 END, s.wal_bytes,
+		pg_catalog.to_regnamespace(pg_catalog.quote_ident(s.target_schema)),
+		pg_catalog.quote_ident(s.source_schema) || '.' || pg_catalog.quote_ident(t.source_name),
+		CASE WHEN t.state = 4 THEN 'dropped' WHEN t.state = 5 THEN 'left out' WHEN coalesce(s.error, t.error) IS NOT NULL THEN 'stopped'
+			WHEN s.digest IS NULL AND t.state IS NULL THEN 'starting' WHEN t.state = 1 THEN 'waiting'
+			WHEN t.state > 1 OR t.pending <> '{}' THEN 'copying' ELSE 'following' END,
+		CASE WHEN coalesce(t.state, 0) < 4 THEN coalesce(s.error, t.error) END, s.owner, t.verified_at
+	FROM bifang.schema_mirror s LEFT JOIN bifang.schema_mirror_table t USING (target_schema)
+) m
+CROSS JOIN (
+	SELECT CASE WHEN pg_catalog.pg_is_in_recovery() THEN pg_catalog.pg_last_wal_replay_lsn()
+		ELSE pg_catalog.pg_current_wal_lsn() END AS lsn
+) w
+CROSS JOIN LATERAL (SELECT pg_catalog.has_table_privilege(m.target, 'SELECT') OR pg_catalog.pg_has_role(m.owner, 'USAGE') AS may_read) r
+LEFT JOIN pg_catalog.pg_replication_slots s ON s.slot_name = m.slot_name AND s.database = pg_catalog.current_database()
+WHERE r.may_read OR pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE');
+COMMENT ON COLUMN bifang.mirrors.verified_at IS 'When the worker last found the rows equal to those of the source; see the option verify_interval.';
+
 -- Failovers of mirrors and outside catalogs -------------------------------------------------------
 
 ALTER TABLE bifang.schema_mirror ADD server_name text, ADD source_server_name text;
@@ -138,7 +194,7 @@ COMMENT ON FUNCTION bifang.move_to_warehouse(regclass) IS
 CREATE FUNCTION bifang.lag_danger("table" regclass, OUT message text, OUT hint text, OUT alert text) RETURNS SETOF record
 	LANGUAGE C VOLATILE STRICT ROWS 1 AS 'MODULE_PATHNAME', 'bifang_table_danger';
 COMMENT ON FUNCTION bifang.lag_danger(regclass) IS
-	'Returns a row if an engine''s rows violate a constraint, or if the table lies in the data directory of a cluster with a standby or a WAL archive. The view bifang.lag uses it.';
+	'Returns a row if an engine''s rows violate a constraint, if a mirror has an alert, or if the table lies in the data directory of a cluster with a standby or a WAL archive. The view bifang.lag uses it.';
 
 CREATE OR REPLACE VIEW bifang.lag WITH (security_barrier) AS
 SELECT t.namespace,
@@ -157,9 +213,9 @@ SELECT t.namespace,
 	pg_catalog.clock_timestamp() - l.uncommitted_since AS age,
 	l.topic_offsets,
 	l.beyond,
-	coalesce(w.failing, 'ingest: ' || m.error) AS failing,
+	coalesce(w.failing, 'ingest: ' || coalesce(m.error, t.uncopied)) AS failing,
 	w.retry_at,
-	coalesce(l.problem, d.message || '. ' || d.hint) AS problem,
+	coalesce(l.problem, d.message || '. ' || d.hint, 'the table has no mirror: ' || t.uncopied) AS problem,
 	l.unpublished_rows,
 	pg_catalog.clock_timestamp() - l.unpublished_since AS unpublished_age,
 	l.worker,
@@ -170,7 +226,7 @@ SELECT t.namespace,
 	m.wal_bytes AS mirror_wal_bytes,
 	n.warnings,
 	n.warned_at,
-	CASE WHEN l.worker = 'not running' OR l.problem IS NOT NULL OR l.outage_since IS NOT NULL OR w.fails OR m.error IS NOT NULL THEN 'stopped'
+	CASE WHEN l.worker = 'not running' OR l.problem IS NOT NULL OR l.outage_since IS NOT NULL OR w.fails OR coalesce(m.error, t.uncopied) IS NOT NULL THEN 'stopped'
 		WHEN l.overdue AND w.failing IS NOT NULL THEN 'starved'
 		WHEN l.overdue OR l.beyond IS NOT NULL OR u.is_late OR t.table_id = 0 THEN 'overdue'
 		ELSE d.alert END AS alert,
@@ -178,13 +234,18 @@ SELECT t.namespace,
 FROM (
 	(SELECT DISTINCT ON (b.table_id) b.table_id, b.namespace, b.table_name, b.relid AS foreign_table, b.may_use,
 		CASE WHEN pg_catalog.has_table_privilege(b.relid, 'SELECT') THEN b.relid END AS readable,
-		CASE WHEN pg_catalog.has_table_privilege(b.relid, 'SELECT') OR pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE') THEN b.relid END AS watched
+		CASE WHEN pg_catalog.has_table_privilege(b.relid, 'SELECT') OR pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE') THEN b.relid END AS watched,
+		NULL::text AS uncopied
 	FROM bifang.bound_table b
 	WHERE b.may_use OR pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE')
 	ORDER BY b.table_id, pg_catalog.has_table_privilege(b.relid, 'SELECT') DESC NULLS LAST, b.relid)
 	UNION ALL
+	-- A source whose first copy fails has no lake table.
+	SELECT -1, c.target_schema::text::varchar(255), coalesce(c.source_name, '*')::varchar(255), NULL, false, NULL, NULL, c.error
+	FROM bifang.mirrors c WHERE c.foreign_table IS NULL AND c.error IS NOT NULL
+	UNION ALL
 	-- The database has a row while something fails that belongs to no table.
-	SELECT 0, NULL::varchar(255), NULL::varchar(255), NULL, (SELECT rolsuper FROM pg_catalog.pg_roles WHERE rolname = current_user), NULL, NULL
+	SELECT 0, NULL::varchar(255), NULL::varchar(255), NULL, (SELECT rolsuper FROM pg_catalog.pg_roles WHERE rolname = current_user), NULL, NULL, NULL
 	WHERE pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE')
 		AND (EXISTS (SELECT FROM bifang.work f WHERE f.table_id = 0 AND f.failures > CASE WHEN f.ended_at IS NOT NULL THEN 0 WHEN f.error = 'it did not end' THEN 2 ELSE 1 END)
 			OR EXISTS (SELECT FROM bifang.catalog_intent i WHERE i.error IS NOT NULL
@@ -211,8 +272,8 @@ LEFT JOIN LATERAL (
 		pg_catalog.max(g.warned_at) AS warned_at
 	FROM bifang.warning g WHERE g.table_id = t.table_id AND t.watched IS NOT NULL
 ) n ON true;
-COMMENT ON COLUMN bifang.lag.problem IS 'A conflict with an outside catalog, a violated constraint, the danger to an embedded table, or why the table could not be examined.';
-COMMENT ON COLUMN bifang.lag.alert IS 'NULL if all is well, else stopped, starved, overdue, violated or embedded.';
+COMMENT ON COLUMN bifang.lag.problem IS 'A conflict with an outside catalog, a violated constraint, a fault of a mirror, the danger to an embedded table, or why the table could not be examined.';
+COMMENT ON COLUMN bifang.lag.alert IS 'NULL if all is well, else stopped, starved, overdue, violated, differs, stale or embedded.';
 
 -- Tables of engines -------------------------------------------------------------------------------
 

@@ -697,7 +697,18 @@ CREATE TABLE bifang.mirror (
 	fields integer[],
 	follows text,
 	rules integer,
-	entries oid[]
+	entries oid[],
+	former_names text[],
+	acknowledged text[],
+	verified_at timestamptz,
+	checked_at timestamptz,
+	rests_until timestamptz,
+	checked_shape bigint,
+	checked_snapshot bigint,
+	checked_sequence bigint,
+	differs boolean,
+	probation integer,
+	missing_columns text[]
 ) USING heap;
 COMMENT ON TABLE bifang.mirror IS
 	'The lake tables that mirror heap tables, and how far each has applied the WAL.';
@@ -776,7 +787,18 @@ CREATE TABLE bifang.schema_mirror_table (
 	copy_began timestamptz,
 	restarts integer,
 	seen text[],
-	partitions oid[]
+	partitions oid[],
+	former_names text[],
+	acknowledged text[],
+	verified_at timestamptz,
+	checked_at timestamptz,
+	rests_until timestamptz,
+	checked_shape bigint,
+	checked_snapshot bigint,
+	checked_sequence bigint,
+	differs boolean,
+	probation integer,
+	missing_columns text[]
 ) USING heap;
 CREATE INDEX schema_mirror_table_target_idx ON bifang.schema_mirror_table (target);
 COMMENT ON TABLE bifang.schema_mirror_table IS 'The tables of mirrored schemas, and the state of each one''s mirror.';
@@ -858,6 +880,11 @@ CREATE FUNCTION bifang.verify_mirror("table" regclass, OUT key text, OUT differe
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_verify_mirror';
 COMMENT ON FUNCTION bifang.verify_mirror(regclass) IS
 	'Compares a mirror with its source at one moment, and returns the keys whose rows are missing, extra or different.';
+
+CREATE FUNCTION bifang.acknowledge_mirror("table" regclass) RETURNS integer
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_acknowledge_mirror';
+COMMENT ON FUNCTION bifang.acknowledge_mirror(regclass) IS
+	'Accepts the present causes of a mirror''s alerts differs and stale, so that bifang.lag shows only new ones. Returns their number.';
 
 CREATE FUNCTION bifang.on_mirror_command() RETURNS event_trigger
 	LANGUAGE C AS 'MODULE_PATHNAME', 'bifang_on_mirror_command';
@@ -1854,11 +1881,13 @@ SELECT m.target AS foreign_table, CASE WHEN m.is_local THEN m.source END AS sour
 		WHEN s.restart_lsn IS NOT NULL THEN greatest(w.lsn - m.applied_lsn, 0)::bigint END AS lag_bytes,
 	CASE WHEN NOT m.is_local THEN m.wal_bytes
 		WHEN s.wal_status <> 'lost' THEN greatest(w.lsn - s.restart_lsn, 0)::bigint END AS wal_bytes,
-	m.target_schema, m.source_name, m.state, CASE WHEN r.may_read OR m.error IS NULL THEN m.error ELSE '(hidden)' END AS error
+	m.target_schema, m.source_name, m.state, CASE WHEN r.may_read OR m.error IS NULL THEN m.error ELSE '(hidden)' END AS error,
+	m.verified_at
 FROM (
 	SELECT target, source, slot_name, applied_lsn, applied_at, true AS is_local, NULL AS slot_status, NULL::bigint AS lag_bytes,
 		NULL::bigint AS wal_bytes, NULL::regnamespace AS target_schema, source::text AS source_name,
-		CASE WHEN f.relid IS NOT NULL THEN 'stopped' WHEN leaves[2] = 0 THEN 'copying' ELSE 'following' END AS state, f.error, NULL::oid AS owner
+		CASE WHEN f.relid IS NOT NULL THEN 'stopped' WHEN leaves[2] = 0 THEN 'copying' ELSE 'following' END AS state, f.error, NULL::oid AS owner,
+		verified_at
 	FROM bifang.mirror LEFT JOIN (
 		SELECT b.relid, w.error, w.started_at
 		FROM bifang.work w JOIN bifang.bound_table b USING (table_id)
@@ -1874,7 +1903,7 @@ FROM (
 		CASE WHEN t.state = 4 THEN 'dropped' WHEN t.state = 5 THEN 'left out' WHEN coalesce(s.error, t.error) IS NOT NULL THEN 'stopped'
 			WHEN s.digest IS NULL AND t.state IS NULL THEN 'starting' WHEN t.state = 1 THEN 'waiting'
 			WHEN t.state > 1 OR t.pending <> '{}' THEN 'copying' ELSE 'following' END,
-		CASE WHEN coalesce(t.state, 0) < 4 THEN coalesce(s.error, t.error) END, s.owner
+		CASE WHEN coalesce(t.state, 0) < 4 THEN coalesce(s.error, t.error) END, s.owner, t.verified_at
 	FROM bifang.schema_mirror s LEFT JOIN bifang.schema_mirror_table t USING (target_schema)
 ) m
 CROSS JOIN (
@@ -1898,6 +1927,7 @@ COMMENT ON COLUMN bifang.mirrors.target_schema IS 'The schema of the mirror. NUL
 COMMENT ON COLUMN bifang.mirrors.source_name IS 'The name of the source table.';
 COMMENT ON COLUMN bifang.mirrors.state IS 'starting, copying, following, waiting, stopped, dropped or left out.';
 COMMENT ON COLUMN bifang.mirrors.error IS 'Why the mirror has stopped.';
+COMMENT ON COLUMN bifang.mirrors.verified_at IS 'When the worker last found the rows equal to those of the source; see the option verify_interval.';
 GRANT SELECT ON bifang.mirrors TO PUBLIC;
 
 CREATE FUNCTION bifang.lag_row("table" regclass, OUT live_rows bigint, OUT live_bytes bigint,
@@ -1913,7 +1943,7 @@ COMMENT ON FUNCTION bifang.lag_row(regclass) IS
 CREATE FUNCTION bifang.lag_danger("table" regclass, OUT message text, OUT hint text, OUT alert text) RETURNS SETOF record
 	LANGUAGE C VOLATILE STRICT ROWS 1 AS 'MODULE_PATHNAME', 'bifang_table_danger';
 COMMENT ON FUNCTION bifang.lag_danger(regclass) IS
-	'Returns a row if an engine''s rows violate a constraint, or if the table lies in the data directory of a cluster with a standby or a WAL archive. The view bifang.lag uses it.';
+	'Returns a row if an engine''s rows violate a constraint, if a mirror has an alert, or if the table lies in the data directory of a cluster with a standby or a WAL archive. The view bifang.lag uses it.';
 
 CREATE VIEW bifang.lag WITH (security_barrier) AS
 SELECT t.namespace,
@@ -1932,9 +1962,9 @@ SELECT t.namespace,
 	pg_catalog.clock_timestamp() - l.uncommitted_since AS age,
 	l.topic_offsets,
 	l.beyond,
-	coalesce(w.failing, 'ingest: ' || m.error) AS failing,
+	coalesce(w.failing, 'ingest: ' || coalesce(m.error, t.uncopied)) AS failing,
 	w.retry_at,
-	coalesce(l.problem, d.message || '. ' || d.hint) AS problem,
+	coalesce(l.problem, d.message || '. ' || d.hint, 'the table has no mirror: ' || t.uncopied) AS problem,
 	l.unpublished_rows,
 	pg_catalog.clock_timestamp() - l.unpublished_since AS unpublished_age,
 	l.worker,
@@ -1945,7 +1975,7 @@ SELECT t.namespace,
 	m.wal_bytes AS mirror_wal_bytes,
 	n.warnings,
 	n.warned_at,
-	CASE WHEN l.worker = 'not running' OR l.problem IS NOT NULL OR l.outage_since IS NOT NULL OR w.fails OR m.error IS NOT NULL THEN 'stopped'
+	CASE WHEN l.worker = 'not running' OR l.problem IS NOT NULL OR l.outage_since IS NOT NULL OR w.fails OR coalesce(m.error, t.uncopied) IS NOT NULL THEN 'stopped'
 		WHEN l.overdue AND w.failing IS NOT NULL THEN 'starved'
 		WHEN l.overdue OR l.beyond IS NOT NULL OR u.is_late OR t.table_id = 0 THEN 'overdue'
 		ELSE d.alert END AS alert,
@@ -1953,13 +1983,18 @@ SELECT t.namespace,
 FROM (
 	(SELECT DISTINCT ON (b.table_id) b.table_id, b.namespace, b.table_name, b.relid AS foreign_table, b.may_use,
 		CASE WHEN pg_catalog.has_table_privilege(b.relid, 'SELECT') THEN b.relid END AS readable,
-		CASE WHEN pg_catalog.has_table_privilege(b.relid, 'SELECT') OR pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE') THEN b.relid END AS watched
+		CASE WHEN pg_catalog.has_table_privilege(b.relid, 'SELECT') OR pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE') THEN b.relid END AS watched,
+		NULL::text AS uncopied
 	FROM bifang.bound_table b
 	WHERE b.may_use OR pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE')
 	ORDER BY b.table_id, pg_catalog.has_table_privilege(b.relid, 'SELECT') DESC NULLS LAST, b.relid)
 	UNION ALL
+	-- A source whose first copy fails has no lake table.
+	SELECT -1, c.target_schema::text::varchar(255), coalesce(c.source_name, '*')::varchar(255), NULL, false, NULL, NULL, c.error
+	FROM bifang.mirrors c WHERE c.foreign_table IS NULL AND c.error IS NOT NULL
+	UNION ALL
 	-- The database has a row while something fails that belongs to no table.
-	SELECT 0, NULL::varchar(255), NULL::varchar(255), NULL, (SELECT rolsuper FROM pg_catalog.pg_roles WHERE rolname = current_user), NULL, NULL
+	SELECT 0, NULL::varchar(255), NULL::varchar(255), NULL, (SELECT rolsuper FROM pg_catalog.pg_roles WHERE rolname = current_user), NULL, NULL, NULL
 	WHERE pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE')
 		AND (EXISTS (SELECT FROM bifang.work f WHERE f.table_id = 0 AND f.failures > CASE WHEN f.ended_at IS NOT NULL THEN 0 WHEN f.error = 'it did not end' THEN 2 ELSE 1 END)
 			OR EXISTS (SELECT FROM bifang.catalog_intent i WHERE i.error IS NOT NULL
@@ -2006,7 +2041,7 @@ COMMENT ON COLUMN bifang.lag.topic_offsets IS 'Records that wait in the topics t
 COMMENT ON COLUMN bifang.lag.beyond IS 'The lag limit that is exceeded.';
 COMMENT ON COLUMN bifang.lag.failing IS 'Jobs that fail or are blocked, with their reasons, and the next attempt.';
 COMMENT ON COLUMN bifang.lag.retry_at IS 'Jobs that fail or are blocked, with their reasons, and the next attempt.';
-COMMENT ON COLUMN bifang.lag.problem IS 'A conflict with an outside catalog, a violated constraint, the danger to an embedded table, or why the table could not be examined.';
+COMMENT ON COLUMN bifang.lag.problem IS 'A conflict with an outside catalog, a violated constraint, a fault of a mirror, the danger to an embedded table, or why the table could not be examined.';
 COMMENT ON COLUMN bifang.lag.unpublished_rows IS 'Inserts and deletes that other engines do not see yet, and the age of the oldest.';
 COMMENT ON COLUMN bifang.lag.unpublished_age IS 'Inserts and deletes that other engines do not see yet, and the age of the oldest.';
 COMMENT ON COLUMN bifang.lag.worker IS 'running, not running, standby, or off by the option worker.';
@@ -2016,7 +2051,7 @@ COMMENT ON COLUMN bifang.lag.mirror_lag_bytes IS 'As lag_bytes and wal_bytes of 
 COMMENT ON COLUMN bifang.lag.mirror_wal_bytes IS 'As lag_bytes and wal_bytes of bifang.mirrors.';
 COMMENT ON COLUMN bifang.lag.warnings IS 'Warnings of ingests, newest first, and the time of the newest.';
 COMMENT ON COLUMN bifang.lag.warned_at IS 'Warnings of ingests, newest first, and the time of the newest.';
-COMMENT ON COLUMN bifang.lag.alert IS 'NULL if all is well, else stopped, starved, overdue, violated or embedded.';
+COMMENT ON COLUMN bifang.lag.alert IS 'NULL if all is well, else stopped, starved, overdue, violated, differs, stale or embedded.';
 COMMENT ON COLUMN bifang.lag.outage_since IS 'Since when the store or outside catalog has not answered.';
 GRANT SELECT ON bifang.lag TO PUBLIC;
 

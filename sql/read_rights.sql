@@ -45,6 +45,7 @@ INSERT INTO calls VALUES
 	('drop_mirror_schema(name)', $$'rights'$$, '42809'),
 	('upgrade_mirror_schema(name)', $$'rights'$$, '42809'),
 	('verify_mirror(regclass)', $$'rights.t'$$, '42501'),
+	('acknowledge_mirror(regclass)', $$'rights.t'$$, '42501'),
 	('leftovers()', '', '42501'),
 	('log_segment(text)', $$'/etc'$$, '42501'),
 	('manifest(regclass)', $$'rights.t'$$, '42501'),

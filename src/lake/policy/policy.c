@@ -177,6 +177,13 @@ want_analyze(const BfPolicyTable *t, int64_t now)
 }
 
 static int64_t
+want_verify(const BfPolicyTable *t, int64_t now)
+{
+	(void) now;
+	return t->backlog.verify_at;
+}
+
+static int64_t
 want_sweep(const BfPolicyTable *t, int64_t now)
 {
 	(void) now;
@@ -209,6 +216,7 @@ static const Rule rules[] = {
 	[BF_JOB_COMPACT] = {"compact", false, want_compact, PART(files)},
 	[BF_JOB_EXPIRE] = {"expire", false, want_expire, PART(history)},
 	[BF_JOB_ANALYZE] = {"analyze", false, want_analyze, NO_PART},
+	[BF_JOB_VERIFY] = {"verify", false, want_verify, NO_PART},
 	[BF_JOB_SWEEP] = {"sweep", false, want_sweep, NO_PART},
 	[BF_JOB_GARBAGE] = {"garbage", true, want_garbage, NO_PART},
 };
@@ -249,7 +257,7 @@ BfJobSet
 bf_jobs_in_background(void)
 {
 	return BF_JOB_BIT(BF_JOB_RETENTION) | BF_JOB_BIT(BF_JOB_COMPACT) | BF_JOB_BIT(BF_JOB_ANALYZE) |
-		   BF_JOB_BIT(BF_JOB_SWEEP) | BF_JOB_BIT(BF_JOB_GARBAGE);
+		   BF_JOB_BIT(BF_JOB_VERIFY) | BF_JOB_BIT(BF_JOB_SWEEP) | BF_JOB_BIT(BF_JOB_GARBAGE);
 }
 
 bool
@@ -285,7 +293,7 @@ void
 bf_backlog_clear(BfBacklog *b)
 {
 	memset(b, 0, sizeof *b);
-	b->retention_at = b->analyze_at = b->sweep_at = BF_TIME_NEVER;
+	b->retention_at = b->analyze_at = b->verify_at = b->sweep_at = BF_TIME_NEVER;
 	b->deleted.since = b->tail.since = b->open.since = b->closed.since = BF_TIME_NEVER;
 	b->uncommitted.since = b->log.since = b->files.since = b->history.since = BF_TIME_NEVER;
 	b->unpublished.since = b->look_at = b->deliver_at = BF_TIME_NEVER;

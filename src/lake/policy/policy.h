@@ -18,6 +18,7 @@
  *   compact   small files and files with deletes are written again (compact.h)
  *   expire    snapshots that are older than the table keeps them go, and ledgers that they needed
  *   analyze   the planner's statistics are made anew
+ *   verify    a mirror is compared with its source
  *   sweep     files that nothing names any more are removed
  *   garbage   the same for what belongs to no table; of the whole database
  *
@@ -56,6 +57,7 @@ typedef enum BfJobKind
 	BF_JOB_COMPACT,
 	BF_JOB_EXPIRE,
 	BF_JOB_ANALYZE,
+	BF_JOB_VERIFY,
 	BF_JOB_SWEEP,
 	BF_JOB_GARBAGE,
 	BF_JOB_COUNT,
@@ -111,6 +113,7 @@ typedef struct BfBacklog
 	int64_t many_flushes_since; /* the first of the last BF_MANY_FLUSHES; 0 = there are fewer */
 	int64_t retention_at;
 	int64_t analyze_at;
+	int64_t verify_at;
 	int64_t sweep_at;
 	int64_t fullest_bytes; /* of one open ledger */
 	int64_t fullest_rows;

@@ -12,6 +12,8 @@
 #include "fmgr.h"
 #include "nodes/pg_list.h"
 
+#include "pg/catalog/tables/tables.h"
+
 typedef struct BifangMirrorProgress
 {
 	bool is_single;			/* the table is a single mirror; otherwise all members are zero */
@@ -20,6 +22,25 @@ typedef struct BifangMirrorProgress
 } BifangMirrorProgress;
 
 extern BifangMirrorProgress bifang_mirror_progress(Oid target);
+
+/* Why a mirror, or a view of it, does not show what its source has. */
+typedef struct BifangMirrorAlert
+{
+	const char *name; /* for the column alert of bifang.lag */
+	const char *message;
+	const char *hint;
+} BifangMirrorAlert;
+
+/* Returns all causes that the owner has not acknowledged, as one alert. NULL: there is none. */
+extern BifangMirrorAlert *bifang_mirror_alert(Oid target);
+/*
+ * Returns when the worker is to compare the table with its source; DT_NOEND if never. Without
+ * `row`, it reads no metadata, and so misses other engines' commits.
+ */
+extern TimestampTz bifang_mirror_check_due(const BifangOptions *o, const BifangLakeTable *row);
+/* Compares a mirror with its source, and acts on the result. False: that is not possible now. */
+extern bool bifang_mirror_check_job(Oid target, int64 table_id);
+
 /* Returns the OIDs of the schemas that have a set of mirrors. */
 extern List *bifang_mirrored_schemas(void);
 

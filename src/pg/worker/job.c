@@ -27,6 +27,7 @@
 #include "pg/catalog/restoring.h"
 #include "pg/catalog/work/work.h"
 #include "pg/dml/change/concurrent_move.h"
+#include "pg/ingest/mirrors.h"
 #include "pg/maintain/gc/gc.h"
 #include "pg/maintain/job_history.h"
 #include "pg/server/backup.h"
@@ -198,6 +199,8 @@ bifang_do_job(const BfJobSubject *b, BfJobKind job, BfJobSetback *setback, const
 		return bifang_retention_job(b->relid, b->table_id);
 	if (job == BF_JOB_ANALYZE)
 		return bifang_analyze_job(b->relid);
+	if (job == BF_JOB_VERIFY)
+		return bifang_mirror_check_job(b->relid, b->table_id);
 	if (job == BF_JOB_SWEEP)
 	{
 		commit_and_raise(bifang_sweep_job(b->relid, b->table_id));

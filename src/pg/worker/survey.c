@@ -135,6 +135,7 @@ look_at_all(const BifangOptions *o, const BifangLakeTable *row, BfSurvey *seen, 
 	bifang_backlog_digest(row, GetActiveSnapshot(), &seen->backlog, &seen->digest);
 	bifang_backlog_add_upkeep(o, row, &seen->backlog);
 	add_sources(o, row, seen);
+	seen->backlog.verify_at = bifang_mirror_check_due(o, row);
 	record_missing_size(row);
 	seen->whole_at = Min(seen->backlog.look_at, now + WHOLE_LOOK_US);
 }
@@ -165,6 +166,8 @@ bifang_look(const BfJobSubject *b, BfJobOutcome *outcome)
 		if (now >= seen.whole_at ||
 			!bifang_backlog_renew(&row, GetActiveSnapshot(), &seen.digest, &seen.backlog))
 			look_at_all(&o, &row, &seen, now);
+		else
+			seen.backlog.verify_at = Min(seen.backlog.verify_at, bifang_mirror_check_due(&o, NULL));
 		seen.backlog.deliver_at = b->outside && bifang_intents_exist(row.id) ? now : BF_TIME_NEVER;
 		warn_of_lag(b, &seen, now);
 		seen.backlog.look_at = is_in_use ? now : bf_survey_next_look(&seen, b->outside, now);

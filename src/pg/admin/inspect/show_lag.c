@@ -16,6 +16,7 @@
 
 #include "pg/catalog/catalog.h"
 #include "pg/ddl/columns/violations.h"
+#include "pg/ingest/mirrors.h"
 #include "pg/maintain/backlog.h"
 #include "pg/maintain/lag.h"
 #include "pg/scan/follow/conflicts.h"
@@ -268,8 +269,12 @@ static void
 show_danger(BifangShow *r, const BifangOptions *o)
 {
 	Seen s = {.options = o};
+	const BifangMirrorAlert *mirror = bifang_mirror_alert(o->relid);
 
-	if (o->ns == NULL || o->table == NULL || !bifang_options_own(o))
+	if (mirror != NULL)
+		show_alert(r, bifang_inspects_for_monitor() ? BIFANG_HIDDEN : mirror->message, mirror->hint,
+				   mirror->name);
+	if (mirror != NULL || o->ns == NULL || o->table == NULL || !bifang_options_own(o))
 		return;
 	if (bifang_attempt_with_short_timeout(o->serverid, see_violation, &s) == NULL &&
 		s.problem != NULL)

@@ -19,7 +19,7 @@
 
 #include "pg/server/pins.h"
 
-#define COLUMNS_MAX 32
+#define COLUMNS_MAX 48
 #define OFFSET_OF(entry) ((entry) &0xFFFF)
 #define SIZE_OF(entry) ((entry) >> 16 & 0xFF)
 #define FORM_OF(entry) ((entry) &0xFF000000)

@@ -11,6 +11,7 @@
 #include "pg/catalog/log/ledgers.h"
 #include "pg/catalog/rows/mapper.h"
 #include "pg/ingest/capture/held.h"
+#include "pg/ingest/capture/locks.h"
 #include "pg/ingest/capture/ownership.h"
 #include "pg/ingest/capture/singles.h"
 #include "pg/ingest/capture/slot.h"
@@ -78,7 +79,18 @@ static const Size mirror_offsets[] = {MIRROR(schema),
 									  MIRROR(copy_began),
 									  MIRROR(restarts),
 									  MIRROR(seen),
-									  MIRROR(partitions)};
+									  MIRROR(partitions),
+									  MIRROR(former_names),
+									  MIRROR(acknowledged),
+									  MIRROR(check.verified_at),
+									  MIRROR(check.checked_at),
+									  MIRROR(check.rests_until),
+									  MIRROR(check.shape),
+									  MIRROR(check.snapshot),
+									  MIRROR(check.sequence),
+									  MIRROR(check.differs),
+									  MIRROR(check.probation),
+									  MIRROR(check.missing)};
 static const BifangFields mirror_fields = {"schema_mirror_table", sizeof(BifangMirror), MIRROR(row),
 										   lengthof(mirror_offsets), mirror_offsets};
 
@@ -126,14 +138,41 @@ bifang_set_of_schema(Oid schema)
 	return set;
 }
 
-Oid
-bifang_schema_of_mirror(Oid target)
+static BifangMirror *
+mirror_in_schema(Oid target)
 {
 	const List *rows = bifang_fields_read(&mirror_fields, "schema_mirror_table_target_idx",
 										  COLUMN_TARGET, target, NULL);
 
-	return rows != NIL && OidIsValid(target) ? ((BifangMirror *) linitial(rows))->schema
-											 : InvalidOid;
+	return rows != NIL && OidIsValid(target) ? linitial(rows) : NULL;
+}
+
+Oid
+bifang_schema_of_mirror(Oid target)
+{
+	const BifangMirror *m = mirror_in_schema(target);
+
+	return m != NULL ? m->schema : InvalidOid;
+}
+
+BifangMirror *
+bifang_mirror_of(Oid target)
+{
+	BifangMirror *m = mirror_in_schema(target);
+	const BifangMirrorSet *single = m == NULL ? bifang_single_of(target) : NULL;
+
+	return single != NULL ? linitial(single->mirrors) : m;
+}
+
+BifangMirrorSet *
+bifang_set_lock_of_mirror(Oid target)
+{
+	const Oid schema = bifang_schema_of_mirror(target);
+	BifangMirrorSet *set;
+
+	(void) bifang_set_lock(OidIsValid(schema) ? schema : target, BIFANG_SET_STREAM, true);
+	set = OidIsValid(schema) ? bifang_set_of_schema(schema) : bifang_single_of(target);
+	return set != NULL && bifang_set_mirror(set, target) != NULL ? set : NULL;
 }
 
 static const char *

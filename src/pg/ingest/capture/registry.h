@@ -17,6 +17,10 @@ extern List *bifang_schema_sets(void);
 extern BifangMirrorSet *bifang_set_of_schema(Oid schema);
 /* Returns the mirrored schema that this foreign table is a mirror in, or InvalidOid. */
 extern Oid bifang_schema_of_mirror(Oid target);
+/* Returns the latest state of a mirror of either kind, only to be read; NULL for another table. */
+extern BifangMirror *bifang_mirror_of(Oid target);
+/* Waits for BIFANG_SET_STREAM of a mirror's set, and returns the set; NULL for another table. */
+extern BifangMirrorSet *bifang_set_lock_of_mirror(Oid target);
 
 /*
  * Stores the state of a mirrored schema or of a single mirror. Read it again before storing it a

@@ -59,6 +59,20 @@ typedef struct BifangFailures
 	const char *error;
 } BifangFailures;
 
+/* What the worker's last comparison of a mirror with its source has found; see mirror/checks.c. */
+typedef struct BifangMirrorCheck
+{
+	TimestampTz verified_at; /* when the rows were last equal; 0: never */
+	TimestampTz checked_at;	 /* when they were last compared; 0: never */
+	TimestampTz rests_until; /* DDL and other engines cause no earlier check than this */
+	int64 shape;			 /* a hash of the source's definition; 0: another check is wanted */
+	int64 snapshot;			 /* the id of the lake table's snapshot; -1: it had none */
+	int64 sequence;			 /* that snapshot's sequence number */
+	bool differs;			 /* the rows differ, and are not copied again */
+	int32 probation;		 /* checks that must pass before another difference gets a copy */
+	List *missing; /* names (String) of the source's columns that the mirror should have too */
+} BifangMirrorCheck;
+
 /* The state of one mirror: a lake table that follows a source table. */
 typedef struct BifangMirror
 {
@@ -83,6 +97,10 @@ typedef struct BifangMirror
 	List *seen;
 	/* OIDs of the source's partitions as last seen; they inherit its exclusions */
 	List *partitions;
+	/* pairs of a former and a present name (String) in the source; see mirror/alerts.c */
+	List *former_names;
+	List *acknowledged; /* the messages (String) of the alerts that the owner has accepted */
+	BifangMirrorCheck check;
 
 	/* The remaining members are not stored in the catalog. */
 	ItemPointerData row; /* TID of the catalog row; invalid if the mirror is not stored yet */

@@ -51,7 +51,18 @@ static const Size offsets[] = {AT(mirror.target),
 							   AT(mirror.has.fields),
 							   AT(mirror.follows),
 							   AT(set.release),
-							   AT(mirror.entries)};
+							   AT(mirror.entries),
+							   AT(mirror.former_names),
+							   AT(mirror.acknowledged),
+							   AT(mirror.check.verified_at),
+							   AT(mirror.check.checked_at),
+							   AT(mirror.check.rests_until),
+							   AT(mirror.check.shape),
+							   AT(mirror.check.snapshot),
+							   AT(mirror.check.sequence),
+							   AT(mirror.check.differs),
+							   AT(mirror.check.probation),
+							   AT(mirror.check.missing)};
 static const BifangFields fields = {"mirror", sizeof(Row), AT(set.row), lengthof(offsets), offsets};
 
 /* ---- shapes as arrays ---- */

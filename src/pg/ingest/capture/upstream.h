@@ -49,6 +49,13 @@ typedef struct BifangPageRange
 	ItemPointerData end;
 	/* gets an Insert message with the shape's columns for each row; NULL: only measure the leaf */
 	BifangInbox *rows;
+	/*
+	 * Only for another server: a query that stands around the range's FROM and WHERE clauses, and
+	 * whose `n_results` columns come in place of the rows. NULL: there is none.
+	 */
+	const char *query_head;
+	const char *query_tail;
+	int n_results;
 
 	/* Output: the size of the whole leaf table. */
 	int64 leaf_pages;

@@ -54,6 +54,7 @@ struct BifangRowCast
 	TupleTableSlot *key;
 	const Column *at; /* that is being converted */
 	TupleTableSlot *into;
+	int64 n_replaced;
 };
 
 /* ---- setting up ---- */
@@ -194,6 +195,12 @@ bifang_row_cast_key_positions(const BifangRowCast *cast)
 	return cast->key_positions;
 }
 
+int64
+bifang_row_cast_replaced(const BifangRowCast *cast)
+{
+	return cast->n_replaced;
+}
+
 /* ---- errors ---- */
 
 static bool
@@ -295,9 +302,10 @@ run_cast(void *arg)
 
 /* A process warns once for each table, because such keys may come in every round. */
 static void
-map_value(const BifangRowCast *cast, const Column *c, NullableDatum *v)
+map_value(BifangRowCast *cast, const Column *c, NullableDatum *v)
 {
 	static List *told = NIL;
+	const Datum given = v->value;
 
 	if (c < cast->columns + cast->keys.n && bifang_value_is_limit(c->limits, v->value) &&
 		bifang_is_first_time(&told, RelationGetRelid(cast->keys.rel)))
@@ -307,6 +315,7 @@ map_value(const BifangRowCast *cast, const Column *c, NullableDatum *v)
 				 errhint("With bad_values 'limit', two rows become one if only that tells their "
 						 "keys apart.")));
 	v->value = bifang_value_map(c->limits, v->value, &v->isnull);
+	cast->n_replaced += v->isnull || v->value != given;
 }
 
 static TupleTableSlot *

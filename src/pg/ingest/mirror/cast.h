@@ -31,6 +31,8 @@ bifang_row_cast(BifangRowCast *cast, const BfPgValue *values, Bitmapset **unchan
 extern TupleTableSlot *bifang_row_cast_key(BifangRowCast *cast, const BfPgValue *values);
 /* Returns the indexes of the key's columns in the source table's array of columns. */
 extern const List *bifang_row_cast_key_positions(const BifangRowCast *cast);
+/* Returns the number of values that the option bad_values has replaced. */
+extern int64 bifang_row_cast_replaced(const BifangRowCast *cast);
 /* True if the error being handled was raised while a value was converted. */
 extern bool bifang_row_cast_has_failed(const BifangRowCast *cast);
 

@@ -12,6 +12,7 @@
 #include "pg/catalog/rows/release.h"
 #include "pg/dml/apply/writer.h"
 #include "pg/ingest/capture/shape.h"
+#include "pg/ingest/mirror/alerts.h"
 #include "pg/ingest/mirror/partitions.h"
 #include "pg/maintain/lag.h"
 #include "pg/maintain/lake.h"
@@ -343,6 +344,12 @@ bifang_copy_record(const BifangCopy *c, const BifangMirrorSet *set, BifangMirror
 	m->target = c->target;
 	bifang_mirror_set_state(set, m, BIFANG_MIRROR_WAITING);
 	bifang_writers_note_types(c->run, m, c->plan->shape);
+	bifang_alerts_note_renames(m, c->plan->shape);
+	if (m->check.differs && m->has.pending == NIL)
+	{
+		m->check.differs = false;
+		m->check.shape = 0;
+	}
 	bifang_mirror_set_shape(m, c->plan->shape);
 	m->has.left_out = list_union(c->plan->left_out, m->has.left_out);
 	m->has.kept = c->plan->kept;

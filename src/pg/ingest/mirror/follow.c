@@ -12,6 +12,7 @@
 
 #include "pg/ingest/capture/held.h"
 #include "pg/ingest/capture/shape.h"
+#include "pg/ingest/mirror/alerts.h"
 #include "pg/ingest/mirror/cast.h"
 #include "pg/ingest/mirror/dropped_partitions.h"
 #include "pg/ingest/mirror/equal_rows.h"
@@ -201,6 +202,7 @@ record(const Following *f)
 	else if (f->leaves.pending == NIL)
 		m->trouble = (BifangFailures){.retry_at = m->trouble.retry_at};
 	bifang_writers_note_types(f->run, m, f->plan->shape);
+	bifang_alerts_note_renames(m, f->plan->shape);
 	bifang_mirror_set_shape(m, f->plan->shape);
 	bifang_mirror_set_state(f->run->set, m, BIFANG_MIRROR_FOLLOWING);
 	bifang_held_forget(m);

@@ -239,6 +239,7 @@ typedef struct BifangSourceCursor
 	int64 bytes_min; /* the least value of `bytes` at which to stop; 0: scan to the end */
 	TimestampTz until;
 	int64 bytes_max;
+	int64 n_replaced; /* values that the option bad_values has replaced so far */
 } BifangSourceCursor;
 
 /*
@@ -248,6 +249,12 @@ typedef struct BifangSourceCursor
 extern int64
 bifang_read_source(const BifangRun *r, const BfSourceShape *shape, BifangSourceCursor *at,
 				   Relation target, BifangRowFn take, void *arg);
+/*
+ * Runs query->query_head on each range of these leaves' pages, under the open snapshot of another
+ * server. `take` gets the results as Insert messages.
+ */
+extern void bifang_read_query(const BifangRun *r, const BifangPageRange *query, const List *leaves,
+							  BifangChunkFn take, void *arg);
 
 /*
  * Calls `take` for each row that is queued in `rows` for the table shape->relid, converted for
@@ -277,6 +284,8 @@ extern int64 bifang_set_ingest(Oid schema, Oid target, int64 at_most, bool reloa
 
 /* The SQL functions for single mirrors. See single_calls.c. */
 
+/* Returns `set`. If that is NULL, raises the error that the table is no mirror. */
+extern BifangMirrorSet *bifang_set_required(BifangMirrorSet *set, Oid relid);
 /* Returns the state of a mirror from bifang.create_mirror(). Raises for any other table. */
 extern BifangMirrorSet *bifang_single_existing(Oid relid);
 
@@ -360,6 +369,8 @@ extern List *bifang_views_detach(const List *views);
  */
 extern void bifang_views_attach(const List *views, const List *definitions, const List *retyped,
 								const BifangPlan *p);
+/* Returns the views, also materialized ones, that name the column, or with 0 the table. */
+extern List *bifang_views_using(Oid relid, AttrNumber attnum);
 /* True if other objects depend on the column, so that DROP COLUMN would need CASCADE. */
 extern bool bifang_column_is_used(Oid relid, AttrNumber attnum);
 

@@ -83,7 +83,7 @@ has_read_enough(const BifangSourceCursor *at)
 /* Moves the cursor within its leaf, or to the next one. */
 static void
 read_leaf(const BifangRun *r, BifangPageRange *f, BifangSourceCursor *at, BifangInbox *rows,
-		  Reading *reading)
+		  BifangChunkFn take, void *arg)
 {
 	MemoryContext cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang chunk", ALLOCSET_DEFAULT_SIZES);
@@ -104,7 +104,7 @@ read_leaf(const BifangRun *r, BifangPageRange *f, BifangSourceCursor *at, Bifang
 		MemoryContextReset(cxt);
 		bf_copy_pace_adjust(&pace, bifang_inbox_bytes(rows),
 							TimestampDifferenceMilliseconds(began, GetCurrentTimestamp()));
-		bifang_inbox_visit(rows, f->leaf->relid, take_chunk, reading);
+		bifang_inbox_visit(rows, f->leaf->relid, take, arg);
 		bifang_inbox_clear(rows);
 		bifang_progress_add(0, pace.bytes);
 		at->bytes += pace.bytes;
@@ -132,12 +132,29 @@ bifang_read_source(const BifangRun *r, const BfSourceShape *shape, BifangSourceC
 		read_leaf(r,
 				  &(BifangPageRange){
 					  shape, bf_shape_leaf(shape, list_nth_oid(at->leaves, at->leaf)), at->age},
-				  at, rows, &reading);
+				  at, rows, take_chunk, &reading);
 	error_context_stack = context.previous;
 	/* The source prints a label by its newest name, whatever the snapshot is. */
 	if (bifang_labels_are_reused(r, shape))
 		bifang_upstream_refuse_changed(shape);
+	at->n_replaced += bifang_row_cast_replaced(reading.cast);
 	return reading.rows;
+}
+
+void
+bifang_read_query(const BifangRun *r, const BifangPageRange *query, const List *leaves,
+				  BifangChunkFn take, void *arg)
+{
+	BifangSourceCursor at = {leaves};
+	BifangInbox *rows = bifang_inbox_new();
+
+	while (at.leaf < list_length(leaves))
+	{
+		BifangPageRange f = *query;
+
+		f.leaf = bf_shape_leaf(f.shape, list_nth_oid(leaves, at.leaf));
+		read_leaf(r, &f, &at, rows, take, arg);
+	}
 }
 
 void

@@ -52,16 +52,20 @@ begin_command(const char *function)
 }
 
 BifangMirrorSet *
-bifang_single_existing(Oid relid)
+bifang_set_required(BifangMirrorSet *set, Oid relid)
 {
-	BifangMirrorSet *set = bifang_single_of(relid);
-
 	if (set == NULL)
 		ereport(ERROR,
 				(errcode(ERRCODE_WRONG_OBJECT_TYPE),
 				 errmsg("\"%s\" is not a mirror", get_rel_name(relid)),
 				 errhint("Name the lake table. The view bifang.mirrors lists the mirrors.")));
 	return set;
+}
+
+BifangMirrorSet *
+bifang_single_existing(Oid relid)
+{
+	return bifang_set_required(bifang_single_of(relid), relid);
 }
 
 /* ---- rounds ---- */

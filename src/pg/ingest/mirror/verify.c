@@ -1,17 +1,21 @@
 /*
- * pg/ingest/mirror/verify.c: bifang.verify_mirror().
+ * pg/ingest/mirror/verify.c: see verify.h; bifang.verify_mirror().
  *
  * The source is read under a snapshot. The mirror is read as it is, with the changes of the
  * transactions that this snapshot sees laid over it. So nothing is written, and the set is held up
- * only while those changes are read. Both sides go into one sort, as the items of
- * mirror/row_compare.h.
+ * only while those changes are read.
+ *
+ * A first pass over both sides computes checksums. Only if they disagree, a second pass puts the
+ * rows of the doubtful ranges into one sort, as the items of mirror/row_compare.h.
  */
-#include "pg/ingest/mirror/internal.h"
+#include "pg/ingest/mirror/verify.h"
 
 #include "access/table.h"
 #include "catalog/pg_type.h"
 #include "common/hashfn.h"
+#include "executor/executor.h"
 #include "miscadmin.h"
+#include "storage/lmgr.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
@@ -19,14 +23,15 @@
 #include "utils/tuplesort.h"
 
 #include "mirror/row_compare.h"
-#include "pg/dml/apply/key_values.h"
+#include "pg/dml/change/concurrent_move.h"
 #include "pg/ingest/capture/locks.h"
 #include "pg/ingest/capture/registry.h"
-#include "pg/catalog/show.h"
 #include "pg/ingest/capture/shape.h"
-#include "pg/ingest/mirror/cast.h"
+#include "pg/ingest/mirror/checksums.h"
 #include "pg/ingest/mirror/equal_rows.h"
-#include "pg/ingest/mirror/replay.h"
+#include "pg/ingest/mirror/partitions.h"
+#include "pg/scan/read/scan.h"
+#include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/progress.h"
 #include "pg/server/roles.h"
@@ -38,22 +43,26 @@ PG_FUNCTION_INFO_V1(bifang_verify_mirror);
 typedef struct Verifying
 {
 	BifangRun run;
-	BifangShow rows;
+	BifangComparison *result;
+	BifangMirror *mirror;
 	Relation target;
+	Snapshot snap; /* of the mirror */
 	BifangKeyColumns keys;
 	Datum *key;
+	BifangReplay replay;
+	BifangDelta *delta; /* the changes of a mirror with a key; NULL: there are none */
+	BifangChecksums *sums;
 	BifangRowText *text;
-	BifangDelta *delta; /* NULL: the rows at hand are hidden by no change */
+	Tuplesortstate *sort; /* NULL in the first pass */
 	BfRowSide side;
 	MemoryContext row_cxt;
-	Tuplesortstate *sort;
 } Verifying;
 
+/* ---- rows ---- */
+
 static void
-put_row(void *arg, TupleTableSlot *row)
+sort_row(const Verifying *v, TupleTableSlot *row)
 {
-	const Verifying *v = arg;
-	MemoryContext caller = MemoryContextSwitchTo(v->row_cxt);
 	const char *text = bifang_row_text(v->text, row);
 	const uint64 hash = hash_bytes_extended((const unsigned char *) text, (int) strlen(text), 0);
 	const char *key = text;
@@ -69,10 +78,37 @@ put_row(void *arg, TupleTableSlot *row)
 	item = palloc(bytes);
 	SET_VARSIZE(item, bytes);
 	bf_tally_item(key, hash, v->side, VARDATA(item));
-	if (v->delta == NULL || !bifang_delta_hides(v->delta, v->key))
-		tuplesort_putdatum(v->sort, PointerGetDatum(item), false);
+	tuplesort_putdatum(v->sort, PointerGetDatum(item), false);
+}
+
+/* A kept row may or may not be in the source, so it has no part in a sum. */
+static void
+put_row(void *arg, TupleTableSlot *row)
+{
+	const Verifying *v = arg;
+	MemoryContext caller = MemoryContextSwitchTo(v->row_cxt);
+
+	if (v->sort == NULL && v->side != BF_SIDE_KEPT)
+		bifang_checksums_add(v->sums, row, v->side == BF_SIDE_MIRROR ? -1 : 1);
+	else if (v->sort != NULL && bifang_checksums_doubt(v->sums, row))
+		sort_row(v, row);
 	MemoryContextSwitchTo(caller);
 	MemoryContextReset(v->row_cxt);
+}
+
+static void
+put_source(Verifying *v)
+{
+	const BifangRun *r = &v->run;
+	BifangSourceCursor at = {v->mirror->leaves};
+
+	v->side = BF_SIDE_SOURCE;
+	bifang_progress_phase(BIFANG_PHASE_SOURCE);
+	if (v->sort == NULL && !bifang_set_is_local(r->set))
+		bifang_checksums_add_remote(v->sums, r, at.leaves);
+	else
+		(void) bifang_read_source(r, v->replay.now, &at, v->target, put_row, v);
+	v->result->n_replaced = at.n_replaced;
 }
 
 /* ---- the mirror ---- */
@@ -82,59 +118,128 @@ ignore_missing_row(void *arg, int32 origin, const char *key)
 {
 }
 
-/* Returns the changes that hide rows of the mirror. */
-static BifangDelta *
-put_changes(Verifying *v, BifangReplay *replay, Snapshot snap)
+static void
+collect_changes(Verifying *v)
 {
-	BifangDeltaEntry *cursor = NULL;
-	BifangDelta *delta;
-
-	v->side = BF_SIDE_REMOVED;
-	if (v->keys.n == 0)
-		bifang_replay_rows(replay, true, put_row, v);
-	v->side = BF_SIDE_MIRROR;
-	if (v->keys.n == 0)
-	{
-		bifang_replay_rows(replay, false, put_row, v);
-		return NULL;
-	}
-	delta = bifang_delta_new(&(BifangDeltaSpec){.table = v->target,
-												.desc = RelationGetDescr(v->target),
-												.snap = snap,
-												.userid = GetUserId(),
-												.row_is_missing = ignore_missing_row});
-	bifang_replay_into(replay, delta);
-	for (const Bitmapset *all = bms_add_range(NULL, 1, RelationGetNumberOfAttributes(v->target));;)
-	{
-		TupleTableSlot *row = bifang_delta_next_row(delta, 0, all, &cursor);
-
-		if (row == NULL)
-			return delta;
-		put_row(v, row);
-	}
+	v->delta = bifang_delta_new(&(BifangDeltaSpec){.table = v->target,
+												   .desc = RelationGetDescr(v->target),
+												   .snap = v->snap,
+												   .userid = GetUserId(),
+												   .row_is_missing = ignore_missing_row});
+	bifang_replay_into(&v->replay, v->delta);
+	if (v->replay.n_changes == 0)
+		v->delta = NULL;
 }
 
 static void
-put_mirror(Verifying *v, BifangMirror *m, List *until, Snapshot snap)
+put_changes(Verifying *v)
 {
-	const BfSourceShape *shape = bifang_mirror_shape(m);
-	const char *kept =
-		m->has.kept != NULL ? bifang_bounds_sql(m->has.kept, shape, m->target) : NULL;
-	BifangReplay replay = {.run = &v->run,
-						   .mirror = m,
-						   .old = shape,
-						   .now = shape,
-						   .until = until,
-						   .cast = bifang_row_cast_new(v->run.set, shape, v->target)};
+	const Bitmapset *all = bms_add_range(NULL, 1, RelationGetNumberOfAttributes(v->target));
+	BifangDeltaEntry *cursor = NULL;
+	TupleTableSlot *row;
 
-	v->delta = put_changes(v, &replay, snap);
-	bifang_each_row(RelationGetRelid(v->target), RelationGetDescr(v->target), snap,
-					kept != NULL ? psprintf("(%s) IS NOT TRUE", kept) : "true", put_row, v);
-	v->side = BF_SIDE_KEPT;
-	if (kept != NULL)
-		bifang_each_row(RelationGetRelid(v->target), RelationGetDescr(v->target), snap, kept,
-						put_row, v);
-	v->delta = NULL;
+	v->side = BF_SIDE_REMOVED;
+	if (v->keys.n == 0)
+		bifang_replay_rows(&v->replay, true, put_row, v);
+	v->side = BF_SIDE_MIRROR;
+	if (v->keys.n == 0)
+		bifang_replay_rows(&v->replay, false, put_row, v);
+	while (v->delta != NULL && (row = bifang_delta_next_row(v->delta, 0, all, &cursor)) != NULL)
+		put_row(v, row);
+}
+
+static void
+put_stored_row(Verifying *v, ExprState *is_kept, ExprContext *memory)
+{
+	TupleTableSlot *row = memory->ecxt_scantuple;
+
+	if (v->delta != NULL)
+	{
+		bifang_row_key_of(&v->keys, row, v->key);
+		if (bifang_delta_hides(v->delta, v->key))
+			return;
+	}
+	v->side = is_kept != NULL && ExecQualAndReset(is_kept, memory) ? BF_SIDE_KEPT : BF_SIDE_MIRROR;
+	put_row(v, row);
+}
+
+static void
+put_stored_rows(Verifying *v)
+{
+	const BifangScratch scratch = bifang_scratch_begin("bifang verified mirror");
+	const char *kept = v->mirror->has.kept;
+	ExprState *is_kept =
+		kept != NULL ? bifang_bounds_compile(kept, v->replay.now, v->target) : NULL;
+	TupleTableSlot *row = MakeSingleTupleTableSlot(RelationGetDescr(v->target), &TTSOpsVirtual);
+	ExprContext *memory = CreateStandaloneExprContext();
+	List *attnums = NIL;
+	BifangScan *scan;
+
+	for (AttrNumber i = 1; i <= RelationGetNumberOfAttributes(v->target); i++)
+		if (bf_shape_source_of(v->replay.now, i) != NULL)
+			attnums = lappend_int(attnums, i);
+	scan = bifang_scan_new(CurrentMemoryContext, v->target, attnums, NULL, NULL);
+	bifang_scan_read_as(scan, GetUserId());
+	bifang_scan_want_base_types(scan);
+	bifang_scan_restart(scan);
+	memory->ecxt_scantuple = ExecStoreAllNullTuple(row);
+	bifang_progress_phase(BIFANG_PHASE_OLD_ROWS);
+	for (BifangSlice *slice = bifang_scan_slice(scan); bifang_scan_fill(scan, v->snap);)
+	{
+		CHECK_FOR_INTERRUPTS();
+		for (; slice->row < slice->n; slice->row++)
+		{
+			bifang_scan_copy_row(scan, row->tts_values, row->tts_isnull);
+			put_stored_row(v, is_kept, memory);
+		}
+		bifang_progress_add(slice->n, 0);
+	}
+	bifang_scan_stop(scan);
+	ExecDropSingleTupleTableSlot(row);
+	bifang_scratch_end(scratch);
+}
+
+/* ---- columns ---- */
+
+/* The names of a table's columns, apart from those that a publication's column list leaves out. Its
+ * arguments: the table's OID, and the publication's name. */
+#define SOURCE_COLUMNS_SQL                                                                     \
+	"SELECT attname::text FROM pg_attribute WHERE attrelid = %u AND attnum > 0"                \
+	" AND NOT attisdropped AND NOT EXISTS (SELECT FROM pg_publication p"                       \
+	"  JOIN pg_publication_rel r ON prpubid = p.oid WHERE pubname = %s AND prrelid = attrelid" \
+	"  AND NOT nullif(to_jsonb(r) -> 'prattrs', 'null') @> to_jsonb(attnum)) ORDER BY attnum"
+
+/* The owner of a single mirror chooses among the columns that it can get, and may compute others.
+ */
+static bool
+is_left_out(const BifangMirrorSet *set, BifangMirror *m, String *name)
+{
+	const BfSourceColumn *c = bf_shape_column_named(bifang_mirror_shape(m), strVal(name));
+	const AttrNumber own = get_attnum(m->target, strVal(name));
+
+	if (bifang_set_rules(set)->keeps_definition)
+		return c != NULL || (own > 0 && get_attgenerated(m->target, own) != '\0');
+	return bifang_is_excluded(set, m->name, strVal(name)) || list_member(m->has.left_out, name) ||
+		   (c != NULL && bifang_column_is_marked_excluded(m, c->attnum));
+}
+
+/* The source's catalog is asked, because the shape has only the columns that the source sends. */
+static List *
+missing_columns(const BifangRun *r, BifangMirror *m)
+{
+	BifangUpstream *u = r->upstream;
+	const char *publication = quote_literal_cstr(u->publication != NULL ? u->publication : "");
+	List *missing = NIL;
+
+	bifang_foreach (String, name,
+					u->calls->query(u, psprintf(SOURCE_COLUMNS_SQL, m->source, publication), true))
+	{
+		const BfSourceColumn *c = bf_shape_column_named(bifang_mirror_shape(m), strVal(name));
+
+		if ((c == NULL || c->target <= 0) && !is_left_out(r->set, m, name))
+			missing = lappend(missing, name);
+	}
+	return missing;
 }
 
 /* ---- comparing ---- */
@@ -143,12 +248,14 @@ static void
 report(Verifying *v, const char *key, const BfTally *rows)
 {
 	const char *difference = bf_tally_difference(rows);
+	BifangShow *shown = v->result->rows;
 
-	if (difference == NULL)
+	v->result->n_differences += difference != NULL;
+	if (difference == NULL || shown == NULL)
 		return;
-	bifang_show(&v->rows, CStringGetTextDatum(key));
-	bifang_show(&v->rows, CStringGetTextDatum(difference));
-	bifang_show_end_row(&v->rows);
+	bifang_show(shown, CStringGetTextDatum(key));
+	bifang_show(shown, CStringGetTextDatum(difference));
+	bifang_show_end_row(shown);
 }
 
 static void
@@ -203,7 +310,9 @@ read_to_snapshot(BifangRun *r, BifangMirror *m)
 	bifang_foreach_int (attnum, m->has.targets)
 		if (attnum > 0 && !OidIsValid(get_atttype(m->target, (AttrNumber) attnum)))
 			refuse_behind(m, "One of its columns was dropped.");
-	snapshot = u->calls->begin_snapshot(u, -1);
+	snapshot = u->calls->begin_snapshot(u, r->patience_ms);
+	if (snapshot == NIL)
+		refuse_behind(m, "A commit of its source waits for a standby.");
 	if (!bifang_json_equal(
 			bifang_mirror_shape(m)->json,
 			bifang_source_json(bifang_describe_in_snapshot(u, r->set, list_make1_oid(m->source)),
@@ -219,53 +328,116 @@ read_to_snapshot(BifangRun *r, BifangMirror *m)
 }
 
 static void
+put_both_sides(Verifying *v)
+{
+	put_source(v);
+	put_changes(v);
+	put_stored_rows(v);
+}
+
+static void
+compare_rows(Verifying *v)
+{
+	v->text = bifang_row_text_new(v->replay.now, v->target);
+	v->sort = tuplesort_begin_datum(BYTEAOID, lookup_type_cache(BYTEAOID, TYPECACHE_LT_OPR)->lt_opr,
+									InvalidOid, false, maintenance_work_mem, NULL, TUPLESORT_NONE);
+	put_both_sides(v);
+	compare(v);
+	tuplesort_end(v->sort);
+}
+
+/* Only a lock of this mode can be watched. It lets queries and changes go on. */
+static Relation
+open_watched(const BifangMirror *m)
+{
+	LOCKTAG tag;
+
+	if (!ConditionalLockRelationOid(m->target, ShareUpdateExclusiveLock))
+		refuse_behind(m, "It is locked.");
+	SET_LOCKTAG_RELATION(tag, MyDatabaseId, m->target);
+	bifang_give_way_to_waiters(&tag);
+	return table_open(m->target, AccessShareLock);
+}
+
+static void
+close_target(const Verifying *v)
+{
+	table_close(v->target, AccessShareLock);
+	if (!v->result->gives_way)
+		return;
+	bifang_give_way_to_waiters(NULL);
+	UnlockRelationOid(v->mirror->target, ShareUpdateExclusiveLock);
+}
+
+static void
 verify(BifangRun *r)
 {
 	Verifying *v = (Verifying *) r;
-	BifangMirror *m = bifang_set_mirror(r->set, r->asked);
+	BifangMirror *m = v->mirror;
+	const BfSourceShape *shape = bifang_mirror_shape(m);
 	List *until = read_to_snapshot(r, m);
 	BifangIdentitySwitch before;
-	Snapshot snap;
 
-	v->target = table_open(m->target, AccessShareLock);
-	snap = RegisterSnapshot(GetLatestSnapshot());
+	v->target = v->result->gives_way ? open_watched(m) : table_open(m->target, AccessShareLock);
+	v->snap = RegisterSnapshot(GetLatestSnapshot());
 	bifang_set_unlock(bifang_set_id(r->set), BIFANG_SET_STREAM);
+	v->result->missing = missing_columns(r, m);
 	before = bifang_become_owner(m->target);
 	v->keys = bifang_row_key_columns(v->target);
 	v->key = palloc((Size) v->keys.n * sizeof *v->key);
-	v->text = bifang_row_text_new(bifang_mirror_shape(m), v->target);
+	v->sums = bifang_checksums_new(shape, &v->keys);
 	v->row_cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang verified row", ALLOCSET_DEFAULT_SIZES);
-	v->sort = tuplesort_begin_datum(BYTEAOID, lookup_type_cache(BYTEAOID, TYPECACHE_LT_OPR)->lt_opr,
-									InvalidOid, false, maintenance_work_mem, NULL, TUPLESORT_NONE);
-	bifang_progress_phase(BIFANG_PHASE_SOURCE);
-	(void) bifang_read_source(r, bifang_mirror_shape(m), &(BifangSourceCursor){m->leaves},
-							  v->target, put_row, v);
+	v->replay = (BifangReplay){.run = r,
+							   .mirror = m,
+							   .old = shape,
+							   .now = shape,
+							   .until = until,
+							   .cast = bifang_row_cast_new(r->set, shape, v->target)};
+	if (v->keys.n > 0)
+		collect_changes(v);
+	put_both_sides(v);
+	if (!bifang_checksums_agree(v->sums))
+		compare_rows(v);
 	r->upstream->calls->end_snapshot(r->upstream);
-	put_mirror(v, m, until, snap);
-	compare(v);
-	tuplesort_end(v->sort);
 	bifang_become_again(before);
-	UnregisterSnapshot(snap);
-	table_close(v->target, NoLock);
+	UnregisterSnapshot(v->snap);
+	close_target(v);
+}
+
+void
+bifang_mirror_compare(BifangMirrorSet *set, BifangComparison *c)
+{
+	Verifying v = {.run = {.set = set, .asked = c->target, .patience_ms = c->patience_ms},
+				   .result = c,
+				   .mirror = bifang_set_mirror(set, c->target)};
+
+	bifang_progress_begin(BIFANG_COMMAND_CHECK, c->target);
+	bifang_run(&v.run, verify);
+	bifang_progress_end();
 }
 
 Datum
 bifang_verify_mirror(PG_FUNCTION_ARGS)
 {
 	const Oid relid = PG_GETARG_OID(0);
-	const Oid schema = bifang_schema_of_mirror(relid);
-	Verifying v = {.run = {.asked = relid, .patience_ms = -1}, .rows = bifang_show_begin(fcinfo)};
+	BifangShow rows = bifang_show_begin(fcinfo);
+	BifangComparison c = {relid, -1, &rows};
+	BifangMirrorSet *set;
 
 	PreventCommandDuringRecovery("bifang.verify_mirror()");
 	bifang_ingest_check_isolation("bifang.verify_mirror()");
 	bifang_table_check_owner(relid);
-	(void) bifang_set_lock(OidIsValid(schema) ? schema : relid, BIFANG_SET_STREAM, true);
-	v.run.set = OidIsValid(schema) ? bifang_set_of_schema(schema) : NULL;
-	if (v.run.set == NULL || bifang_set_mirror(v.run.set, relid) == NULL)
-		v.run.set = bifang_single_existing(relid);
-	bifang_progress_begin(BIFANG_COMMAND_CHECK, relid);
-	bifang_run(&v.run, verify);
-	bifang_progress_end();
+	set = bifang_set_required(bifang_set_lock_of_mirror(relid), relid);
+	bifang_mirror_compare(set, &c);
+	bifang_warn_of_child_tables(relid, NULL, bifang_mirror_shape(bifang_set_mirror(set, relid)));
+	bifang_foreach (String, name, c.missing)
+		ereport(WARNING, (errmsg("mirror \"%s\" lacks column \"%s\" of its source",
+								 get_rel_name(relid), strVal(name)),
+						  errhint("Compute the column in a view, and exclude it.")));
+	if (c.n_replaced > 0)
+		ereport(NOTICE, (errmsg_plural("option bad_values has replaced %lld value of the source",
+									   "option bad_values has replaced %lld values of the source",
+									   (unsigned long) c.n_replaced, (long long) c.n_replaced)));
 	return (Datum) 0;
 }

@@ -60,6 +60,22 @@ bifang_column_is_used(Oid relid, AttrNumber attnum)
 	return dependents_of(relid, attnum) != NIL;
 }
 
+List *
+bifang_views_using(Oid relid, AttrNumber attnum)
+{
+	List *views = NIL;
+
+	bifang_foreach (const FormData_pg_depend, d, dependents_of(relid, attnum))
+		bifang_foreach (const FormData_pg_rewrite, r,
+						d->classid == RewriteRelationId
+							? bifang_system_rows(RewriteRelationId, RewriteOidIndexId,
+												 Anum_pg_rewrite_oid, d->objid)
+							: NIL)
+			if (strcmp(NameStr(r->rulename), ViewSelectRuleName) == 0)
+				views = list_append_unique_oid(views, r->ev_class);
+	return views;
+}
+
 /* InvalidOid: the rule is no view's. */
 static Oid
 view_of_rule(Oid rule)

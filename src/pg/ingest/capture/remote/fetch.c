@@ -114,7 +114,7 @@ bifang_remote_end_snapshot(BifangUpstream *u)
 static void
 put_row(const BifangPageRange *f, const char *line, int length, StringInfo message)
 {
-	const int n = f->shape->n_columns;
+	const int n = f->query_head != NULL ? f->n_results : f->shape->n_columns;
 	const BfView fields = {(const uint8_t *) line, (uint32) length - 1};
 	size_t written;
 
@@ -157,12 +157,12 @@ has_columns(const BifangWire *w, const BifangPageRange *f)
 	return same;
 }
 
-/* Copies one chunk. Its arguments: the SELECT, the table's OID three times, the SELECT again, and
- * the conditions on pages and on age. */
+/* Copies one chunk. Its arguments: the SELECT, the table's OID three times, the SELECT to copy, the
+ * conditions on pages and on age, and the end of that SELECT. */
 #define CHUNK_SQL                                                                    \
 	"ROLLBACK TO chunk; %s LIMIT 0; SELECT pg_relation_filenode(%u), "               \
 	"pg_relation_size(%u) / current_setting('block_size')::int, pg_table_size(%u); " \
-	"SET LOCAL enable_seqscan = off; COPY (%s WHERE %s%s) TO STDOUT; ROLLBACK TO chunk"
+	"SET LOCAL enable_seqscan = off; COPY (%s WHERE %s%s%s) TO STDOUT; ROLLBACK TO chunk"
 
 /* The first statement takes the lock, and its result describes the columns. */
 bool
@@ -171,10 +171,13 @@ bifang_remote_fetch_pages(BifangUpstream *u, BifangPageRange *f)
 	BifangWire *w = &((BifangRemoteSource *) u)->snapshot;
 	const char *select = BIFANG_TEXT(bf_leaf_select_sql, f->shape, f->leaf);
 	const Oid leaf = f->leaf->relid;
+	const char *copied =
+		f->query_head != NULL ? psprintf("%s FROM ONLY %s", f->query_head, f->leaf->name) : select;
 	bool is_same = true;
 
-	bifang_wire_send(w, psprintf(CHUNK_SQL, select, leaf, leaf, leaf, select, pages_sql(u, f),
-								 BIFANG_TEXT(bf_age_condition, f->age.since, f->age.is_recent)));
+	bifang_wire_send(w, psprintf(CHUNK_SQL, select, leaf, leaf, leaf, copied, pages_sql(u, f),
+								 BIFANG_TEXT(bf_age_condition, f->age.since, f->age.is_recent),
+								 f->query_head != NULL ? f->query_tail : ""));
 	for (int step = 0; bifang_wire_next(w) != NULL; step++)
 		if (PQresultStatus(w->result) == PGRES_COPY_OUT)
 			take_rows(w, f);
