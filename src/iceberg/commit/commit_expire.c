@@ -9,7 +9,9 @@
  *   the rest   what no ref leads to keeps those that are younger than the table's age
  *
  * Where history is thinned (commit_thin.h), main also keeps the snapshot before a young one: it was
- * current within the age, and it keeps the ledgers that positions of that time need.
+ * current within the age, and it keeps the ledgers that positions of that time need. Main always
+ * keeps the snapshot before a young one that removes rows, because readers of changes find them
+ * there.
  *
  * A private snapshot (table/private.h) keeps the snapshot of main on which it was made, unless
  * that belongs to an outside catalog. An old head whose rows are all in main keeps none.
@@ -36,6 +38,7 @@ typedef struct Snapshot
 	int64_t parent_id; /* or the ancestor before a gap; -1 = none */
 	int64_t ms;
 	json_t *json;
+	bool removes_rows;
 	bool kept;
 	bool referenced; /* a ref that stays leads to it */
 } Snapshot;
@@ -77,9 +80,13 @@ compare_ids(const void *x, const void *y)
 static BfStatus
 read_snapshot(Expiry *e, const json_t *json, Snapshot *s, BfError *err)
 {
+	const char *operation =
+		json_string_value(json_object_get(json_object_get(json, "summary"), "operation"));
 	const BfIceSnapshot *loaded;
 
 	s->parent_id = -1;
+	s->removes_rows = operation != NULL &&
+					  (strcmp(operation, "delete") == 0 || strcmp(operation, "overwrite") == 0);
 	BF_TRY(bfi_json_get_i64(json, "snapshots", "snapshot-id", true, &s->id, err));
 	BF_TRY(bfi_json_get_i64(json, "snapshots", "parent-snapshot-id", false, &s->parent_id, err));
 	loaded = bf_ice_snapshot(e->c->table->metadata, s->id);
@@ -148,11 +155,12 @@ keep_branch(Expiry *e, Snapshot *head, bool is_main, int64_t min_snapshots, int6
 	BF_ASSERT(head != NULL && min_snapshots >= 1);
 	for (Snapshot *s = head; s != NULL; child = s, s = find(e, s->parent_id))
 	{
+		const int64_t ms = from_successor || (is_main && child->removes_rows) ? child->ms : s->ms;
+
 		BF_DATA(err, n++ <= e->n, -1, "snapshots: the parents of %lld go round in a circle",
 				(long long) head->id);
 		s->referenced = true;
-		enough = enough ||
-				 (n > min_snapshots && is_older(e, from_successor ? child->ms : s->ms, max_age));
+		enough = enough || (n > min_snapshots && is_older(e, ms, max_age));
 		s->kept = s->kept || !enough;
 	}
 	return BF_OK;
