@@ -17,6 +17,7 @@
 
 #include "read/readers/broker/kafka_ingest.h"
 #include "net/kafka_retention.h"
+#include "pg/catalog/waiting_records.h"
 #include "pg/server/cache.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
@@ -157,7 +158,7 @@ bifang_feed_moment(const BifangOptions *o, Snapshot snap, BfKafkaWitness **witne
 	*witnesses = NULL;
 	if (bifang_moment_pinned(snap, taken_key(o), &m) || !bifang_feed_mark(o, snap, &mark))
 		return m;
-	if (!reach_topic(o, snap, &m))
+	if (bifang_waiting_records_are_excluded(o->relid, snap) || !reach_topic(o, snap, &m))
 		return (BfKafkaMoment){.witness.partition = -1};
 	a = begin_asking(o, m);
 	loss = start_all_at_mark(&a, &mark, false);
@@ -167,6 +168,8 @@ bifang_feed_moment(const BifangOptions *o, Snapshot snap, BfKafkaWitness **witne
 		check_not_overtaken(o, &mark);
 		refuse(loss);
 	}
+	if (bf_moment_offsets(&a.topic.m) > 0)
+		bifang_waiting_records_note(o->relid, snap);
 	*witnesses = palloc((Size) a.topic.m.n_partitions * sizeof **witnesses);
 	for (int32 p = 0; p < a.topic.m.n_partitions; p++)
 		(*witnesses)[p] = bf_ingest_probe_record(&mark, p);
