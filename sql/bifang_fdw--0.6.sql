@@ -1870,6 +1870,66 @@ COMMENT ON COLUMN bifang.undelivered.made_at IS 'When the change was made.';
 COMMENT ON COLUMN bifang.undelivered.error IS 'The last error. Only the role that made the change sees it.';
 GRANT SELECT ON bifang.undelivered TO PUBLIC;
 
+-- Consumers ---------------------------------------------------------------------------------------
+
+CREATE TABLE bifang.consumer (
+	table_id bigint NOT NULL,
+	name text NOT NULL,
+	owner text NOT NULL,
+	retention_deletes boolean NOT NULL,
+	"position" text,
+	advanced_at timestamptz,
+	PRIMARY KEY (table_id, name)
+) USING heap;
+COMMENT ON TABLE bifang.consumer IS 'The named readers of each table''s changes, and their positions.';
+COMMENT ON COLUMN bifang.change.first_ordinal IS 'Is -1 in the deletes of a table''s retention.';
+REVOKE ALL ON bifang.consumer FROM PUBLIC;
+SELECT pg_catalog.pg_extension_config_dump('bifang.consumer', '');
+
+CREATE FUNCTION bifang.create_consumer("table" regclass, name text, existing_rows boolean DEFAULT true, retention_deletes boolean DEFAULT true) RETURNS void
+	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_create_consumer';
+COMMENT ON FUNCTION bifang.create_consumer(regclass, text, boolean, boolean) IS
+	'Creates a named reader of a lake table''s changes. With existing_rows, its first read gives all rows. Without retention_deletes, it does not get the deletes of the table''s retention.';
+
+CREATE FUNCTION bifang.consume("table" anyelement, name text, OUT change text, OUT weight integer, OUT data anyelement) RETURNS SETOF record
+	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_consume';
+COMMENT ON FUNCTION bifang.consume(anyelement, text) IS
+	'Returns the net changes since the consumer''s last read, deletes first, and advances the consumer in the caller''s transaction.';
+
+CREATE FUNCTION bifang.await_changes("table" regclass, name text, timeout interval DEFAULT '30 seconds') RETURNS boolean
+	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_await_changes';
+COMMENT ON FUNCTION bifang.await_changes(regclass, text, interval) IS
+	'Waits until the table has moved on from the consumer''s position. Returns false after the timeout, which is at most five minutes.';
+
+CREATE FUNCTION bifang.drop_consumer("table" regclass, name text) RETURNS void
+	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_drop_consumer';
+COMMENT ON FUNCTION bifang.drop_consumer(regclass, text) IS 'Drops a consumer and its position.';
+
+CREATE FUNCTION bifang.lag_consumers("table" regclass, OUT name text, OUT owner text, OUT retention_deletes boolean,
+	OUT advanced_at timestamptz, OUT age interval, OUT problem text, OUT alert text) RETURNS SETOF record
+	LANGUAGE C VOLATILE STRICT ROWS 1 AS 'MODULE_PATHNAME', 'bifang_table_consumers';
+COMMENT ON FUNCTION bifang.lag_consumers(regclass) IS 'Returns a table''s rows of the view bifang.consumers. The view bifang.lag uses it too.';
+
+CREATE VIEW bifang.consumers WITH (security_barrier) AS
+SELECT t.foreign_table, c.*
+FROM (
+	SELECT DISTINCT ON (b.table_id) b.relid AS foreign_table
+	FROM bifang.bound_table b
+	WHERE b.table_id IN (SELECT k.table_id FROM bifang.consumer k)
+		AND (pg_catalog.has_table_privilege(b.relid, 'SELECT') OR pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE'))
+	ORDER BY b.table_id, pg_catalog.has_table_privilege(b.relid, 'SELECT') DESC NULLS LAST, b.relid
+) t, bifang.lag_consumers(t.foreign_table) c;
+COMMENT ON VIEW bifang.consumers IS 'The consumers of the tables that the current role may read, and how far each is behind.';
+COMMENT ON COLUMN bifang.consumers.foreign_table IS 'The table, and the name of its consumer.';
+COMMENT ON COLUMN bifang.consumers.name IS 'The table, and the name of its consumer.';
+COMMENT ON COLUMN bifang.consumers.owner IS 'The role that created the consumer.';
+COMMENT ON COLUMN bifang.consumers.retention_deletes IS 'Whether it gets the deletes of the table''s retention.';
+COMMENT ON COLUMN bifang.consumers.advanced_at IS 'When its position last moved. NULL before it has read the existing rows.';
+COMMENT ON COLUMN bifang.consumers.age IS 'The age of the first snapshot after its position, or 0 if there is none.';
+COMMENT ON COLUMN bifang.consumers.problem IS 'The reason for the alert, and what to do.';
+COMMENT ON COLUMN bifang.consumers.alert IS 'NULL if all is well, else behind or lost.';
+GRANT SELECT ON bifang.consumers TO PUBLIC;
+
 -- Monitoring --------------------------------------------------------------------------------------
 
 -- A single mirror is stopped if the worker's ingest has failed since the last one that succeeded.
@@ -1964,7 +2024,7 @@ SELECT t.namespace,
 	l.beyond,
 	coalesce(w.failing, 'ingest: ' || coalesce(m.error, t.uncopied)) AS failing,
 	w.retry_at,
-	coalesce(l.problem, d.message || '. ' || d.hint, 'the table has no mirror: ' || t.uncopied) AS problem,
+	coalesce(l.problem, nullif(pg_catalog.concat_ws(E'\n', d.message || '. ' || d.hint, c.problem), ''), 'the table has no mirror: ' || t.uncopied) AS problem,
 	l.unpublished_rows,
 	pg_catalog.clock_timestamp() - l.unpublished_since AS unpublished_age,
 	l.worker,
@@ -1978,8 +2038,9 @@ SELECT t.namespace,
 	CASE WHEN l.worker = 'not running' OR l.problem IS NOT NULL OR l.outage_since IS NOT NULL OR w.fails OR coalesce(m.error, t.uncopied) IS NOT NULL THEN 'stopped'
 		WHEN l.overdue AND w.failing IS NOT NULL THEN 'starved'
 		WHEN l.overdue OR l.beyond IS NOT NULL OR u.is_late OR t.table_id = 0 THEN 'overdue'
-		ELSE d.alert END AS alert,
-	l.outage_since
+		ELSE coalesce(nullif(d.alert, 'embedded'), c.alert, d.alert) END AS alert,
+	l.outage_since,
+	c.age AS consumer_age
 FROM (
 	(SELECT DISTINCT ON (b.table_id) b.table_id, b.namespace, b.table_name, b.relid AS foreign_table, b.may_use,
 		CASE WHEN pg_catalog.has_table_privilege(b.relid, 'SELECT') THEN b.relid END AS readable,
@@ -2002,6 +2063,10 @@ FROM (
 ) t
 LEFT JOIN LATERAL bifang.lag_row(t.watched) l ON true
 LEFT JOIN LATERAL bifang.lag_danger(t.watched) d ON true
+LEFT JOIN LATERAL (
+	SELECT pg_catalog.max(k.age) AS age, pg_catalog.string_agg(k.problem, E'\n') AS problem, pg_catalog.max(k.alert) AS alert
+	FROM bifang.lag_consumers(t.watched) k WHERE EXISTS (SELECT FROM bifang.consumer e WHERE e.table_id = t.table_id)
+) c ON true
 LEFT JOIN LATERAL (
 	SELECT pg_catalog.string_agg(f.kind || ': ' || CASE WHEN t.may_use OR f.failures = 0 THEN f.error ELSE '(hidden)' END, '; ' ORDER BY f.kind) AS failing,
 		pg_catalog.min(f.retry_at) AS retry_at, pg_catalog.bool_or(f.failures > 0) AS fails
@@ -2041,7 +2106,7 @@ COMMENT ON COLUMN bifang.lag.topic_offsets IS 'Records that wait in the topics t
 COMMENT ON COLUMN bifang.lag.beyond IS 'The lag limit that is exceeded.';
 COMMENT ON COLUMN bifang.lag.failing IS 'Jobs that fail or are blocked, with their reasons, and the next attempt.';
 COMMENT ON COLUMN bifang.lag.retry_at IS 'Jobs that fail or are blocked, with their reasons, and the next attempt.';
-COMMENT ON COLUMN bifang.lag.problem IS 'A conflict with an outside catalog, a violated constraint, a fault of a mirror, the danger to an embedded table, or why the table could not be examined.';
+COMMENT ON COLUMN bifang.lag.problem IS 'A conflict with an outside catalog, a violated constraint, a fault of a mirror or consumer, the danger to an embedded table, or why the table could not be examined.';
 COMMENT ON COLUMN bifang.lag.unpublished_rows IS 'Inserts and deletes that other engines do not see yet, and the age of the oldest.';
 COMMENT ON COLUMN bifang.lag.unpublished_age IS 'Inserts and deletes that other engines do not see yet, and the age of the oldest.';
 COMMENT ON COLUMN bifang.lag.worker IS 'running, not running, standby, or off by the option worker.';
@@ -2051,7 +2116,8 @@ COMMENT ON COLUMN bifang.lag.mirror_lag_bytes IS 'As lag_bytes and wal_bytes of 
 COMMENT ON COLUMN bifang.lag.mirror_wal_bytes IS 'As lag_bytes and wal_bytes of bifang.mirrors.';
 COMMENT ON COLUMN bifang.lag.warnings IS 'Warnings of ingests, newest first, and the time of the newest.';
 COMMENT ON COLUMN bifang.lag.warned_at IS 'Warnings of ingests, newest first, and the time of the newest.';
-COMMENT ON COLUMN bifang.lag.alert IS 'NULL if all is well, else stopped, starved, overdue, violated, differs, stale or embedded.';
+COMMENT ON COLUMN bifang.lag.alert IS 'NULL if all is well, else stopped, starved, overdue, violated, differs, stale, lost, behind or embedded.';
+COMMENT ON COLUMN bifang.lag.consumer_age IS 'The greatest age in bifang.consumers.';
 COMMENT ON COLUMN bifang.lag.outage_since IS 'Since when the store or outside catalog has not answered.';
 GRANT SELECT ON bifang.lag TO PUBLIC;
 
@@ -2168,7 +2234,7 @@ BEGIN
 		EXECUTE pg_catalog.format('CREATE TRIGGER merge_row BEFORE INSERT ON bifang.%1$I FOR EACH ROW EXECUTE FUNCTION bifang.merge_restore();
 			ALTER TABLE bifang.%1$I ENABLE ALWAYS TRIGGER merge_row', part);
 	END LOOP;
-	FOREACH part IN ARRAY '{iceberg_tables,ledger,change,append,tail,tail_keys,row_mark,deleted,primary_key,table_alias,bad_record,job,catalog_intent,archived_snapshot,created_table,suspect_commit}'::text[] LOOP
+	FOREACH part IN ARRAY '{iceberg_tables,ledger,change,append,tail,tail_keys,row_mark,deleted,primary_key,table_alias,bad_record,job,catalog_intent,archived_snapshot,consumer,created_table,suspect_commit}'::text[] LOOP
 		EXECUTE pg_catalog.format('CREATE TRIGGER merge_rows AFTER INSERT ON bifang.%1$I FOR EACH STATEMENT EXECUTE FUNCTION bifang.merge_restore();
 			ALTER TABLE bifang.%1$I ENABLE ALWAYS TRIGGER merge_rows, ENABLE ALWAYS TRIGGER guard_restore', part);
 	END LOOP;

@@ -32,6 +32,7 @@ static const struct
 			 {"job", "table_id"},
 			 {"catalog_intent", "table_id"},
 			 {"archived_snapshot", "table_id"},
+			 {"consumer", "table_id"},
 			 {"created_table", "table_id"},
 			 {"suspect_commit", "table_id"}};
 

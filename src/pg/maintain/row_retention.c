@@ -1,9 +1,10 @@
 /*
  * pg/maintain/row_retention.c: the worker's job for the options retention and retention_column.
  *
- * The job is an ordinary DELETE by the table's owner, so triggers, keys and the change feed see no
- * difference. The column's bounds in the manifests tell when it is due, and up to which time it
- * deletes (lake/policy/retention.h). No data file is read for that.
+ * The job is an ordinary DELETE by the table's owner, so triggers and keys see no difference. Its
+ * changes are marked, for the consumers that leave them out. The column's bounds in the manifests
+ * tell when it is due, and up to which time it deletes (lake/policy/retention.h). No data file is
+ * read for that.
  *
  * Times are Timestamps: in UTC if the column or its field in the lake has a zone, and else of the
  * session's time zone. A date counts as its last microsecond.
@@ -22,6 +23,7 @@
 #include "iceberg/table/columns.h"
 #include "lake/maintain/times.h"
 #include "pg/catalog/feeds.h"
+#include "pg/dml/change/statements.h"
 #include "pg/maintain/jobs.h"
 #include "pg/server/spi.h"
 #include "pg/server/sql.h"
@@ -196,7 +198,16 @@ run_as_owner(Oid relid, int64 table_id)
 		!bifang_lock_rows(table_id, BIFANG_ROWS_CHANGE, false) ||
 		!bifang_lock_rows(table_id, BIFANG_ROWS_STATEMENT, false))
 		return false;
-	job.rows = delete_before(&r, bf_retention_cutoff(&r.is));
+	bifang_change_expect_retention(relid);
+	PG_TRY();
+	{
+		job.rows = delete_before(&r, bf_retention_cutoff(&r.is));
+	}
+	PG_FINALLY();
+	{
+		bifang_change_expect_retention(InvalidOid);
+	}
+	PG_END_TRY();
 	if (job.rows > 0)
 		bifang_table_log_job(&t, &job);
 	return true;

@@ -15,6 +15,9 @@
 #include "store/access_check.h"
 #include "vec/type.h"
 
+/* Shows a row for each consumer of the table. */
+extern void bifang_show_consumers(BifangShow *r, const BifangOptions *o);
+
 /* Short timeouts for servers that do not answer. See short_timeout.c. */
 extern bool bifang_server_is_unresponsive(Oid serverid);
 /*

@@ -26,6 +26,7 @@
 #include "pg/server/lists.h"
 #include "pg/table/table.h"
 
+PG_FUNCTION_INFO_V1(bifang_table_consumers);
 PG_FUNCTION_INFO_V1(bifang_table_danger);
 PG_FUNCTION_INFO_V1(bifang_table_lag);
 
@@ -229,6 +230,12 @@ Datum
 bifang_table_lag(PG_FUNCTION_ARGS)
 {
 	return inspect_unless_dropped(fcinfo, show_lag);
+}
+
+Datum
+bifang_table_consumers(PG_FUNCTION_ARGS)
+{
+	return inspect_unless_dropped(fcinfo, bifang_show_consumers);
 }
 
 static void

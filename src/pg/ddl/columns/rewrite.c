@@ -19,6 +19,7 @@
 
 #include "iceberg/commit/commit.h"
 #include "iceberg/table/history.h"
+#include "pg/catalog/consumers.h"
 #include "pg/catalog/feeds.h"
 #include "pg/catalog/position.h"
 #include "pg/ddl/columns/constraints.h"
@@ -298,6 +299,21 @@ write_rows(BifangRewrite *r, Relation rel, const List *computed)
 	FreeExecutorState(p.estate);
 }
 
+static void
+warn_of_consumers(Oid relid)
+{
+	BifangLakeTable row;
+	BifangOptions o;
+
+	bifang_options_get(relid, &o);
+	bifang_table_lock(&o, BIFANG_TABLE_DROP, &row);
+	bifang_foreach (const BifangConsumer, c, bifang_consumers(row.id, NULL))
+		if (c->position != NULL)
+			ereport(WARNING, (errmsg("consumer \"%s\" of \"%s\" loses its position", c->name,
+									 get_rel_name(relid)),
+							  errhint(BIFANG_LOST_CONSUMER_HINT)));
+}
+
 /* The command may have dropped a column that stays in the lake table. No lock keeps other engines
  * away, so the last step before the flush looks for their commits. */
 void
@@ -327,4 +343,5 @@ bifang_rewrite_end(BifangRewrite *r, const List *generated)
 	(void) bifang_amend(r->relid, &(BifangAmendment){.write = write_note});
 	CommandCounterIncrement();
 	ereport(NOTICE, (errmsg("rows of \"%s\" are written again", get_rel_name(r->relid))));
+	warn_of_consumers(r->relid);
 }

@@ -18,6 +18,7 @@
 #include "utils/lsyscache.h"
 #include "utils/timestamp.h"
 
+#include "pg/catalog/consumers.h"
 #include "pg/catalog/key/key.h"
 #include "pg/catalog/tables/created.h"
 #include "pg/catalog/tables/sizes.h"
@@ -167,6 +168,7 @@ bifang_forget_table(int64 table_id)
 	bifang_size_forget(table_id);
 	bifang_created_forget(table_id);
 	bifang_suspects_forget(table_id);
+	bifang_consumers_forget(table_id);
 	(void) bifang_bad_records_delete(
 		&(BifangBadRecords){.table_id = table_id, .before = PG_INT64_MAX});
 	(void) bifang_warnings_delete(table_id, DT_NOEND);

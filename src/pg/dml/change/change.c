@@ -21,6 +21,7 @@
 #include "storage/lmgr.h"
 #include "utils/lsyscache.h"
 
+#include "pg/catalog/consumers.h"
 #include "pg/catalog/position.h"
 #include "pg/dml/change/batch.h"
 #include "pg/dml/change/batch_plan.h"
@@ -178,6 +179,15 @@ begin_taking_early(Statement *s)
 		bifang_delete_whole_files(s->node, s->rri, &s->deleter);
 }
 
+/* The table whose next statement is its retention's DELETE. Those of its triggers are not. */
+static Oid retention_table = InvalidOid;
+
+void
+bifang_change_expect_retention(Oid relid)
+{
+	retention_table = relid;
+}
+
 void
 bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri, const BifangWriteRules *rules,
 					const List *planned)
@@ -214,6 +224,11 @@ bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri, const BifangW
 		.cid = estate->es_output_cid,
 		.cxt = estate->es_query_cxt,
 		.digester = bifang_digester_new(seen, estate->es_snapshot, NULL, estate->es_output_cid)};
+	if (retention_table == RelationGetRelid(rri->ri_RelationDesc))
+	{
+		s->deleter.like.first_ordinal = BIFANG_BY_RETENTION;
+		retention_table = InvalidOid;
+	}
 	if (mtstate->operation == CMD_UPDATE)
 		begin_new_versions(s, planned);
 	/* Such a trigger may keep its row, and sees which of the other rows are gone. */

@@ -19,6 +19,9 @@ extern List *bifang_batch_plan(PlannerInfo *root, Oid relid);
 /* `planned` is that list. The statement ends, and is explained, as an INSERT (write/modify.h). */
 extern void bifang_change_begin(ModifyTableState *mtstate, ResultRelInfo *rri,
 								const BifangWriteRules *rules, const List *planned);
+/* Marks the changes of the table's next statement as its retention's. InvalidOid takes that back.
+ */
+extern void bifang_change_expect_retention(Oid relid);
 /* Raises if the statement updates a metadata column. */
 extern void bifang_change_check_targets(ResultRelInfo *rri, EState *estate);
 /* Raises if the statement reads an earlier state of the table. */

@@ -38,12 +38,15 @@ typedef struct Search
 BIFANG_NORETURN static void
 refuse(const Search *s, const char *why)
 {
-	ereport(ERROR,
-			(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-			 errmsg("changes of \"%s\" since the position are not known", get_rel_name(s->relid)),
-			 errdetail_internal("%s", why),
-			 errhint("Read the whole table and take a new position with it, in one statement or "
-					 "REPEATABLE READ transaction.")));
+	ereport(
+		ERROR,
+		(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+		 errmsg("changes of \"%s\" since the position are not known", get_rel_name(s->relid)),
+		 errdetail_internal("%s", why),
+		 s->lake->consumer != NULL
+			 ? errhint(BIFANG_LOST_CONSUMER_HINT)
+			 : errhint("Read the whole table and take a new position with it, in one statement or "
+					   "REPEATABLE READ transaction.")));
 }
 
 static void
@@ -90,6 +93,13 @@ recent_changes(const Search *s, BfIceSince branch)
 	return list_concat(changes, s->lake->pending);
 }
 
+static bool
+is_left_out(const Search *s, const BifangChange *c)
+{
+	return s->lake->consumer != NULL && !s->lake->consumer->retention_deletes &&
+		   bf_change_origin(c)->first_ordinal == BIFANG_BY_RETENTION;
+}
+
 /* A change of a ledger tells of all its rows, also of those that have moved and have copies. */
 static List *
 unseen(const Search *s, const List *changes)
@@ -97,7 +107,7 @@ unseen(const Search *s, const List *changes)
 	List *result = NIL;
 
 	bifang_foreach (BifangChange, c, changes)
-		if (!bf_position_counts(s->lake->since, c) &&
+		if (!bf_position_counts(s->lake->since, c) && !is_left_out(s, c) &&
 			(c->origin == NULL || c->origin->source.file != NULL))
 			result = lappend(result, c);
 	return result;
@@ -262,13 +272,14 @@ bifang_lake_find_changes(BifangWorklist *w, Oid relid)
 							 .since = since,
 							 .manifests = bifang_manifest_cache(),
 							 .seed = (uint64) MyStartTimestamp,
-							 .has_deletes = has_change_column(relid)};
+							 .has_deletes = lake->consumer != NULL || has_change_column(relid)};
 	lake->changes = s.feed;
 	s.has_archive = bifang_archive_from(lake->point.table_id, 0, w->snap) != NULL;
+	if (!bifang_position_is_of(since, &lake->point))
+		refuse(&s, BIFANG_REPLACED_TABLE);
 	check(&s, bf_change_feed_begin(s.feed, &err), &err);
 	if (bifang_position_is_undone(since, &lake->point, w->snap))
-		refuse(&s, "It counts rows or deletes that were rolled back, lost in a failover, or are "
-				   "not visible yet.");
+		refuse(&s, BIFANG_UNDONE_POSITION);
 	changes = recent_changes(&s, s.feed->branch);
 	fresh = unseen(&s, changes);
 	for (int32 i = 0; i < w->pins->n_ledgers; i++)

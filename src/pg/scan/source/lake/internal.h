@@ -9,6 +9,7 @@
 #include "utils/tuplestore.h"
 
 #include "log/ledger/live.h"
+#include "pg/catalog/consumers.h"
 #include "pg/catalog/key/key.h"
 #include "pg/catalog/point.h"
 #include "pg/catalog/position.h"
@@ -76,9 +77,10 @@ typedef struct BifangLakeWork
 	int64 n_pending;
 	List *touched; /* pending changes by their sources */
 	BifangTaken *taken;
-	const BfPosition *since;	 /* NULL: rows are read, not changes */
-	const BifangRemainder *rest; /* of a read point; NULL: the table is read */
-	const BfChangeFeed *changes; /* since then */
+	const BfPosition *since;		/* NULL: rows are read, not changes */
+	const BifangConsumer *consumer; /* whose position that is; NULL: nobody's */
+	const BifangRemainder *rest;	/* of a read point; NULL: the table is read */
+	const BfChangeFeed *changes;	/* since then */
 	/* For look-ups by primary key. */
 	Oid relid;
 	BifangKey key;
@@ -95,6 +97,11 @@ bifang_lake_work(const BifangWorklist *w)
 {
 	return w->own;
 }
+
+/* lake.c: makes a work list that is not planned yet give the changes since a consumer's position.
+ */
+extern void
+bifang_lake_open_consumer(BifangWorklist *w, const BifangOptions *o, const BifangConsumer *c);
 
 /* changes.c */
 /* Finds out what has changed; raises unless all of it is known. */

@@ -31,7 +31,8 @@ open_changes(BifangWorklist *w, const BifangOptions *o)
 	const BfIceSnapshot *then = p->at.bifang != NULL ? p->at.bifang : p->at.main;
 	bool own = p->current && p->table_id != 0;
 
-	lake->since = bifang_position_wanted(w->cxt, o, p);
+	lake->since = lake->consumer != NULL ? bifang_consumer_position(lake->consumer)
+										 : bifang_position_wanted(w->cxt, o, p);
 	if (own && lake->since == NULL)
 	{
 		lake->touched =
@@ -55,6 +56,16 @@ open_changes(BifangWorklist *w, const BifangOptions *o)
 						errmsg("changes cannot be read through a remote server")));
 	if (lake->since != NULL)
 		bifang_lake_find_changes(w, o->relid);
+}
+
+void
+bifang_lake_open_consumer(BifangWorklist *w, const BifangOptions *o, const BifangConsumer *c)
+{
+	MemoryContext caller = MemoryContextSwitchTo(w->cxt);
+
+	bifang_lake_work(w)->consumer = c;
+	open_changes(w, o);
+	MemoryContextSwitchTo(caller);
 }
 
 static bool

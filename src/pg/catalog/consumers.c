@@ -1,0 +1,157 @@
+/*
+ * pg/catalog/consumers.c: see consumers.h. An extension before version 0.6 has no consumers.
+ */
+#include "pg/catalog/consumers.h"
+
+#include "access/xact.h"
+#include "catalog/pg_class.h"
+#include "miscadmin.h"
+#include "utils/acl.h"
+#include "utils/lsyscache.h"
+
+#include "pg/catalog/rows/mapper.h"
+#include "pg/catalog/show.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
+#include "pg/server/lists.h"
+#include "pg/server/version.h"
+
+#define AT(member) BIFANG_MEMBER(BifangConsumer, member)
+static const Size columns[] = {AT(table_id),		  AT(name),		AT(owner),
+							   AT(retention_deletes), AT(position), AT(advanced_at)};
+static const BifangFields fields = BIFANG_FIELDS("consumer", BifangConsumer, AT(row), columns);
+
+/* ---- tables ---- */
+
+BifangOptions *
+bifang_options_at_present(const BifangOptions *o)
+{
+	BifangOptions *present = palloc(sizeof *present);
+
+	*present = *o;
+	present->as_of_snapshot = present->as_of_timestamp = NULL;
+	present->ref = present->changes_since = NULL;
+	present->time_travel = false;
+	return present;
+}
+
+BIFANG_NORETURN static void
+refuse_table(Oid relid, const char *detail, const char *hint)
+{
+	ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+					errmsg("cannot consume the changes of \"%s\"", get_rel_name(relid)),
+					errdetail_internal("%s", detail), errhint("%s", hint)));
+}
+
+const BifangOptions *
+bifang_consumed_table(Oid relid)
+{
+	const BifangOptions *o;
+
+	if (get_rel_name(relid) == NULL)
+		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_TABLE),
+						errmsg("relation with OID %u does not exist", relid)));
+	if (get_rel_relkind(relid) == RELKIND_PARTITIONED_TABLE)
+		refuse_table(relid, "The table is partitioned, and its partitions can come and go.",
+					 "Use a consumer for each partition.");
+	o = linitial(bifang_show_lake_tables(relid));
+	if (!bifang_options_own(o))
+		refuse_table(relid, "The table is not in a catalog of this database.",
+					 "Use bifang.position() and the setting bifang.changes_since.");
+	if (o->as_of_snapshot != NULL || o->as_of_timestamp != NULL || o->ref != NULL ||
+		o->changes_since != NULL)
+		refuse_table(relid, "Its options select a part of the lake table's history.",
+					 "Use a foreign table without such options.");
+	if (!o->time_travel)
+		refuse_table(relid, "Its option \"time_travel\" is off, which hides deleted rows.",
+					 "The table's owner can switch the option on.");
+	return bifang_options_at_present(o);
+}
+
+/* ---- rows ---- */
+
+List *
+bifang_consumers(int64 table_id, Snapshot snap)
+{
+	const BifangLookup lookup = {"consumer_pkey", {BIFANG_IS(table_id)}, snap};
+
+	return bifang_rows_exist(fields.table) ? bifang_fields_list(&fields, &lookup) : NIL;
+}
+
+BifangConsumer *
+bifang_consumer_find(int64 table_id, const char *name, Snapshot snap)
+{
+	const BifangLookup lookup = {
+		"consumer_pkey", {BIFANG_IS(table_id), BIFANG_IS_TEXT(name)}, snap};
+	BifangConsumer *c = palloc(sizeof *c);
+
+	return bifang_fields_find(&fields, &lookup, c) ? c : NULL;
+}
+
+BifangConsumer *
+bifang_consumer_get(Oid relid, int64 table_id, const char *name, Snapshot snap)
+{
+	BifangConsumer *c = bifang_consumer_find(table_id, name, snap);
+
+	if (c == NULL)
+		ereport(ERROR,
+				(errcode(ERRCODE_UNDEFINED_OBJECT),
+				 errmsg("consumer \"%s\" of \"%s\" does not exist", name, get_rel_name(relid)),
+				 errhint("The view bifang.consumers lists the consumers, and "
+						 "bifang.create_consumer() creates one.")));
+	if (!has_privs_of_role(GetUserId(), get_role_oid(c->owner, true)) &&
+		!bifang_owns_relation(relid, GetUserId()))
+		ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
+						errmsg("must be owner of consumer \"%s\"", name),
+						errdetail("It belongs to role \"%s\".", c->owner),
+						errhint("Create a consumer with another name.")));
+	return c;
+}
+
+bool
+bifang_consumer_take(const BifangConsumer *c)
+{
+	return bifang_fields_take(&fields, c, true);
+}
+
+void
+bifang_consumer_store(const BifangConsumer *c)
+{
+	bifang_fields_insert(&fields, c);
+	CommandCounterIncrement();
+}
+
+void
+bifang_consumers_forget(int64 table_id)
+{
+	bifang_foreach (const BifangConsumer, c, bifang_consumers(table_id, NULL))
+		(void) bifang_fields_take(&fields, c, false);
+	CommandCounterIncrement();
+}
+
+/* ---- positions ---- */
+
+/* The position may count rows of this transaction, since it is rolled back with them. */
+const char *
+bifang_consumer_end(const BifangOptions *o, const BifangPoint *p, Snapshot snap)
+{
+	BfPosition now = bifang_position_now(o, p, snap);
+
+	bf_position_describe_history(&now, p->table->metadata);
+	return bifang_position_text(&now, 1);
+}
+
+const BfPosition *
+bifang_consumer_position(const BifangConsumer *c)
+{
+	BfArena *a = bifang_arena(CurrentMemoryContext, "position", BIFANG_ARENA_MAX_METADATA);
+	BfPosition *tables;
+	int32 n;
+
+	BIFANG_CALL_OF("bifang.consumer", bf_position_parse, a, c->position, &tables, &n);
+	if (n != 1)
+		ereport(ERROR, (errcode(ERRCODE_DATA_CORRUPTED),
+						errmsg("the position of consumer \"%s\" is not of one table", c->name),
+						errhint(BIFANG_LOST_CONSUMER_HINT)));
+	return tables;
+}

@@ -1,0 +1,71 @@
+/*
+ * pg/catalog/consumers.h: rows of bifang.consumer, the named readers of a lake table's changes.
+ *
+ * A consumer is a position (position.h) that the reader's own transaction advances. It belongs to
+ * the lake table, so it follows renames and dumps. It holds back no maintenance: like any position,
+ * it is lost when a later snapshot expires.
+ */
+#ifndef BIFANG_PG_CATALOG_CONSUMERS_H
+#define BIFANG_PG_CATALOG_CONSUMERS_H
+
+#include "postgres.h"
+
+#include "datatype/timestamp.h"
+#include "storage/itemptr.h"
+
+#include "pg/catalog/position.h"
+
+/* The first_ordinal of the changes that a table's retention has made. */
+#define BIFANG_BY_RETENTION (-1)
+
+#define BIFANG_LOST_CONSUMER_HINT \
+	"Drop the consumer, create it again, and rebuild its target from the first read."
+
+/* Two reasons why the changes since a position are not known. */
+#define BIFANG_REPLACED_TABLE "Another Iceberg table has taken the table's place."
+#define BIFANG_UNDONE_POSITION \
+	"It counts rows or deletes that were rolled back, lost in a failover, or are not visible yet."
+
+typedef struct BifangConsumer
+{
+	int64 table_id;
+	const char *name;
+	const char *owner;		/* a role's name, which a dump can take to a cluster without the role */
+	bool retention_deletes; /* it gets the deletes of the table's retention too */
+	const char *position;	/* NULL: its next read gives all rows */
+	TimestampTz advanced_at;
+	ItemPointerData row;
+} BifangConsumer;
+
+/* Returns a copy of the options that reads the current state, whatever they or the session name. */
+extern BifangOptions *bifang_options_at_present(const BifangOptions *o);
+/*
+ * Returns such options for a table whose changes the current role may consume, and raises for any
+ * other relation. It takes no lock.
+ */
+extern const BifangOptions *bifang_consumed_table(Oid relid);
+
+/* Returns a table's consumers by name. A NULL `snap` reads the latest rows. */
+extern List *bifang_consumers(int64 table_id, Snapshot snap);
+/* Returns NULL if the table has no such consumer. */
+extern BifangConsumer *bifang_consumer_find(int64 table_id, const char *name, Snapshot snap);
+/* Raises unless the consumer exists, and belongs to the current role or is on a table of that role.
+ */
+extern BifangConsumer *
+bifang_consumer_get(Oid relid, int64 table_id, const char *name, Snapshot snap);
+
+/*
+ * Deletes the consumer's row, after waiting for a transaction that is using it. Returns false if
+ * the consumer has advanced or was dropped since the row was read.
+ */
+extern bool bifang_consumer_take(const BifangConsumer *c);
+/* Inserts the row of a consumer that is new or was taken. */
+extern void bifang_consumer_store(const BifangConsumer *c);
+extern void bifang_consumers_forget(int64 table_id);
+
+/* Returns the position of a consumer that has read all of the point. */
+extern const char *bifang_consumer_end(const BifangOptions *o, const BifangPoint *p, Snapshot snap);
+/* Parses the position of a consumer that has one, into the current memory context. */
+extern const BfPosition *bifang_consumer_position(const BifangConsumer *c);
+
+#endif
