@@ -108,10 +108,15 @@ bifang_consumer_get(Oid relid, int64 table_id, const char *name, Snapshot snap)
 	return c;
 }
 
+/* A row that this transaction has replaced already must not be locked. */
 bool
 bifang_consumer_take(const BifangConsumer *c)
 {
-	return bifang_fields_take(&fields, c, true);
+	BifangConsumer *latest = bifang_consumer_find(c->table_id, c->name, NULL);
+	ItemPointerData seen = c->row;
+
+	return latest != NULL && ItemPointerEquals(&latest->row, &seen) &&
+		   bifang_fields_take(&fields, c, true);
 }
 
 void
@@ -129,7 +134,27 @@ bifang_consumers_forget(int64 table_id)
 	CommandCounterIncrement();
 }
 
+void
+bifang_consumers_copy(int64 from_table_id, int64 to_table_id)
+{
+	bifang_foreach (BifangConsumer, c, bifang_consumers(from_table_id, NULL))
+	{
+		c->table_id = to_table_id;
+		bifang_consumer_store(c);
+	}
+}
+
 /* ---- positions ---- */
+
+void
+bifang_consumers_warn_of_loss(Oid relid, int64 table_id)
+{
+	bifang_foreach (const BifangConsumer, c, bifang_consumers(table_id, NULL))
+		if (c->position != NULL)
+			ereport(WARNING, (errmsg("consumer \"%s\" of \"%s\" loses its position", c->name,
+									 get_rel_name(relid)),
+							  errhint(BIFANG_LOST_CONSUMER_HINT)));
+}
 
 /* The position may count rows of this transaction, since it is rolled back with them. */
 const char *

@@ -62,7 +62,11 @@ extern bool bifang_consumer_take(const BifangConsumer *c);
 /* Inserts the row of a consumer that is new or was taken. */
 extern void bifang_consumer_store(const BifangConsumer *c);
 extern void bifang_consumers_forget(int64 table_id);
+/* Gives a table the consumers of the one that it replaces, so that their loss has an alert. */
+extern void bifang_consumers_copy(int64 from_table_id, int64 to_table_id);
 
+/* Gives a WARNING for each consumer that has a position, for a command that ends all positions. */
+extern void bifang_consumers_warn_of_loss(Oid relid, int64 table_id);
 /* Returns the position of a consumer that has read all of the point. */
 extern const char *bifang_consumer_end(const BifangOptions *o, const BifangPoint *p, Snapshot snap);
 /* Parses the position of a consumer that has one, into the current memory context. */

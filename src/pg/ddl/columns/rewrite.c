@@ -307,11 +307,7 @@ warn_of_consumers(Oid relid)
 
 	bifang_options_get(relid, &o);
 	bifang_table_lock(&o, BIFANG_TABLE_DROP, &row);
-	bifang_foreach (const BifangConsumer, c, bifang_consumers(row.id, NULL))
-		if (c->position != NULL)
-			ereport(WARNING, (errmsg("consumer \"%s\" of \"%s\" loses its position", c->name,
-									 get_rel_name(relid)),
-							  errhint(BIFANG_LOST_CONSUMER_HINT)));
+	bifang_consumers_warn_of_loss(relid, row.id);
 }
 
 /* The command may have dropped a column that stays in the lake table. No lock keeps other engines

@@ -22,6 +22,7 @@
 
 #include "base/names.h"
 #include "iceberg/commit/empty_copy.h"
+#include "pg/catalog/consumers.h"
 #include "pg/catalog/feeds.h"
 #include "pg/catalog/key/key.h"
 #include "pg/catalog/work/bad_records.h"
@@ -125,6 +126,8 @@ replace(const BifangTable *old, const char *metadata_path)
 			bifang_primary_key_begin(row.id, &key.is, old->ice->schema);
 	}
 	bifang_bad_records_copy(old->row.id, row.id);
+	bifang_consumers_copy(old->row.id, row.id);
+	bifang_consumers_warn_of_loss(old->options.relid, row.id);
 
 	bifang_forget_table(old->row.id);
 	bifang_purge_table(&old->row, old->ice, GetCurrentTimestamp());

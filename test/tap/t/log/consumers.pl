@@ -42,6 +42,8 @@ is(sql(q{SELECT change, weight, (data).id + 1, (data).v FROM bifang.consume(NULL
 is(sql('BEGIN; INSERT INTO a VALUES (4); SAVEPOINT s; ' . read_of('a') . '; ROLLBACK TO s; ' . read_of('a') . '; ROLLBACK; INSERT INTO a VALUES (5)') . '/' . consume('a'),
 	"1(4,)\n1(4,)/1(5,)", "a transaction's own rows count as long as it does");
 is(sql(q{SET bifang.as_of_timestamp = '2000-01-01'; } . read_of('a') . '; RESET bifang.as_of_timestamp'), q{}, 'settings of time travel do not apply');
+is(sql(q{UPDATE a SET v = 'y' WHERE id = 5; SELECT count(*) FROM (SELECT bifang.consume(NULL::a, 'c') UNION ALL SELECT bifang.consume(NULL::a, 'c')) u}), 2,
+	'a statement that reads twice gets the changes once');
 
 sql(q{CREATE FOREIGN TABLE b (j json, n numeric, entry bigint OPTIONS (meta 'entry')) SERVER lake; INSERT INTO b (j, n) VALUES ('1', 1.0), ('1', 1.0), ('1', 1.0)});
 create('b', ', existing_rows => false');
@@ -163,6 +165,9 @@ like(alerts('left_alone') . consume('left_alone'), qr/^lost\|lost\|t55000: chang
 is(sql(q{SELECT FROM bifang.drop_consumer('left_alone', 'c')}) . create('left_alone') . sql(q{SELECT count(*) FROM bifang.consume(NULL::left_alone, 'c')}) . alerts('left_alone'),
 	'15||', 'and begins again');
 like((outcome($node, 'ALTER TABLE left_alone ADD d int DEFAULT 1'))[2] . alerts('left_alone'), qr/WARNING:  consumer "c".*lost\|lost\|t$/s, 'a rewrite warns of the consumers that it loses');
+my $warehouse = PostgreSQL::Test::Utils::tempdir();
+like((outcome($node, "ALTER SERVER lake OPTIONS (warehouse '$warehouse'); SELECT bifang.move_to_warehouse('idle')"))[2] . alerts('idle') . consume('idle'),
+	qr/WARNING:  consumer "c".*lost\|lost\|t55000/s, 'and so does a move');
 
 $_->quit for $session, $other;
 $clock->finish;
