@@ -1,7 +1,8 @@
 #!/bin/bash
 # Mirrors of pgbench's tables on another server, beside a subscription: `make bench-mirror`. Each has the machine to itself.
-#   test/bench/mirror.sh [part ...]    speed: the first copy, a backlog and the lag; wal: what the source writes; large: one large copy here. Default: all.
-#   SCALE (50), BACKLOG (200000 transactions), DURATION (60 seconds for the lag), LARGE_ROWS (50000000)
+#   test/bench/mirror.sh [part ...]    speed: the first copy, a backlog and the lag; wal: what the source writes; large: one large copy here;
+#                                      check: CPU time of a check and of a copy; tables: the source's CPU time beside many tables. Default: all.
+#   SCALE (50), BACKLOG (200000 transactions), DURATION (60 seconds for the lag), LARGE_ROWS (50000000), CHECK_ROWS (1000000), ROUNDS (40)
 # shellcheck source=test/lib.sh
 . "$(dirname "$0")/../lib.sh"
 cd "$ROOT" || exit 2
@@ -25,6 +26,7 @@ since() { awk -v began="$1" -v now="$(now)" 'BEGIN { printf "%.1f", now - began 
 report() { awk -v work="$1" -v ours="$2" -v theirs="$3" 'BEGIN { printf "%s: mirrors %s s, subscription %s s, ratio %.2f\n", work, ours, theirs, ours / theirs }'; }
 set_here() { sql "ALTER SYSTEM SET $1" && sql 'SELECT FROM pg_reload_conf()'; }
 settle() { sql CHECKPOINT && sql CHECKPOINT "$source"; }
+data=$(sql 'SHOW data_directory') source_data=$(sql 'SHOW data_directory' "$source")
 
 first_copy() {
 	"$PGBIN/pgbench" -i -q -s "${SCALE:-50}" "$source" 2>/dev/null
@@ -139,15 +141,86 @@ large() {
 		"$(sql "SELECT format('%s rows, %s of WAL, slot %s', (SELECT count(*) FROM shop_lake.large), pg_size_pretty(pg_current_wal_lsn() - '$lsn'), min(slot_status)) FROM bifang.mirrors")"
 }
 
+# Prints the milliseconds of CPU time that a server has used so far, also in processes that have ended.
+cpu_ms() {
+	local postmaster
+	postmaster=$(head -1 "$1/postmaster.pid")
+	# shellcheck disable=SC2046
+	cat "/proc/$postmaster/stat" $(pgrep -P "$postmaster" | sed 's|.*|/proc/&/stat|') 2>/dev/null |
+		awk -v ticks="$(getconf CLK_TCK)" '{ sub(/.*\) /, ""); used += $12 + $13 + $14 + $15 } END { printf "%d", used * 1000 / ticks }'
+}
+
+# Prints the least CPU time of both servers in three runs of the statement.
+least_cpu_ms() {
+	local before
+	for _ in 1 2 3; do
+		before=$(($(cpu_ms "$data") + $(cpu_ms "$source_data")))
+		sql "$1" >/dev/null
+		sleep 0.2
+		echo $(($(cpu_ms "$data") + $(cpu_ms "$source_data") - before))
+	done | sort -n | head -1
+}
+
+check() {
+	local target checking copying
+	set_here 'bifang.worker = off'
+	for target in "dbname=$PGDATABASE" "$source"; do
+		sql "CREATE SCHEMA checked; CREATE TABLE checked.t (id bigint PRIMARY KEY, customer int, amount numeric(10,2), at timestamptz, note text);
+			INSERT INTO checked.t SELECT g, g % 100003, g % 9973, to_timestamp(1.7e9 + g), md5(g::text) FROM generate_series(1, ${CHECK_ROWS:-1000000}) g" "$target"
+		sql 'VACUUM FREEZE checked.t' "$target"
+	done
+	sql "SELECT bifang.mirror_schema('checked', 'local', 'lake'), bifang.mirror_schema('checked', 'remote', 'lake', 'app')" >/dev/null
+	for target in local remote; do
+		sql "SELECT FROM bifang.ingest_schema('$target')"
+		checking=$(least_cpu_ms "SELECT 1 / (1 - count(*)) FROM bifang.verify_mirror('$target.t')")
+		copying=$(least_cpu_ms "SELECT bifang.reload_mirror('$target.t')")
+		awk -v kind=$target -v a="$checking" -v b="$copying" 'BEGIN { printf "%s mirror: check %d ms, copy %d ms of CPU time, ratio %.2f\n", kind, a, b, a / b }'
+		sql "DROP SCHEMA $target CASCADE"
+	done
+	set_here 'bifang.worker = on'
+}
+
+# Prints the CPU time of the mirrors' connections on the source for one statement, of which each gets a round of its own.
+source_ms_of() {
+	local pids before
+	pids=$(sql "SELECT string_agg(format('/proc/%s/schedstat', pid), ' ') FROM pg_stat_activity WHERE application_name ~ '^bifang'" "$source")
+	# shellcheck disable=SC2086
+	before=$(awk '{ ns += $1 } END { printf "%.0f", ns }' $pids)
+	for _ in $(seq "$2"); do
+		lsn=$(sql "$1; SELECT pg_current_wal_insert_lsn()" "$source")
+		await "SELECT bool_and(applied_lsn >= '$lsn' AND state = 'following') FROM bifang.mirrors"
+	done
+	# shellcheck disable=SC2086
+	awk -v before="$before" -v n="$2" '{ ns += $1 } END { printf "%.1f", (ns - before) / n / 1e6 }' $pids
+}
+
+tables() {
+	local n few many=
+	for n in 3 300; do
+		sql "CREATE SCHEMA IF NOT EXISTS many; DO \$\$BEGIN FOR i IN 1 .. $n LOOP
+			EXECUTE format('CREATE TABLE IF NOT EXISTS many.t%s (id int PRIMARY KEY, n int, name text, at timestamptz, price numeric(10,2), note text, done bool, owner bigint)', i);
+			END LOOP; END\$\$; INSERT INTO many.t1 VALUES (1, 0) ON CONFLICT DO NOTHING; ANALYZE" "$source"
+		sql "SELECT FROM bifang.mirror_schema('many', 'many_lake', 'lake', 'app')"
+		await "SELECT count(*) FILTER (WHERE state = 'following') = $n FROM bifang.mirrors"
+		source_ms_of 'UPDATE many.t1 SET n = n + 1' 2 >/dev/null
+		few=$many many=$(source_ms_of 'UPDATE many.t1 SET n = n + 1' "${ROUNDS:-40}")
+		echo "$n tables: the source needs $many ms of CPU time for a changed row, and $(source_ms_of 'TRUNCATE many.t2' 5) ms for a TRUNCATE"
+	done
+	awk -v few="$few" -v many="$many" 'BEGIN { printf "a changed row among 300 tables, to one among 3: ratio %.2f\n", many / few }'
+	sql 'DROP SCHEMA many_lake CASCADE'
+}
+
 sql "CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw;
 	CREATE SERVER app FOREIGN DATA WRAPPER bifang_fdw OPTIONS (format 'postgres', host '$source_host', port '$source_port', dbname '$PGDATABASE');
 	CREATE USER MAPPING FOR CURRENT_USER SERVER app OPTIONS (user '$PGUSER')"
-[ $# -gt 0 ] || set -- speed wal large
+[ $# -gt 0 ] || set -- speed wal check tables large
 for part in "$@"; do
 	case $part in
 		speed) first_copy && backlog && lag ;;
 		wal) wal ;;
 		large) large ;;
+		check) check ;;
+		tables) tables ;;
 		*) die "unknown part $part" ;;
 	esac
 done

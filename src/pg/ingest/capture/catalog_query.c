@@ -209,46 +209,53 @@ static const char parts_sql[] =
 	" LEFT JOIN branches b ON b.root = n.oid WHERE n.oid = n.root AND %s ORDER BY n.oid"
 
 /* A new version of a catalog's row has another xmin, or another place if its transaction has made
- * both. The first number changes with the form of the descriptions, so that stored ones are
- * renewed. A column may have the row type of any table. */
-static const char digest_sql[] =
-	"cols AS (SELECT atttypid FROM roots JOIN pg_attribute ON attrelid = oid),"
-	"rels (oid) AS ("
-	" SELECT oid FROM roots UNION SELECT inhrelid FROM rels JOIN pg_inherits ON inhparent = oid),"
-	"wide AS ("
-	" SELECT c.oid, c.reltoastrelid FROM rels JOIN pg_class c USING (oid)"
-	" UNION ALL SELECT typrelid, 0 FROM pg_type WHERE oid IN (SELECT part FROM parts)"
-	" UNION ALL SELECT oid, 0 FROM pg_class WHERE relkind = 'c')"
-	" SELECT '3 ' || count(*) || ' ' || coalesce(sum(hashtextextended(xmin::text || at, id)), 0)"
-	" FROM ("
-	"  SELECT c.oid::int8, c.xmin, c.ctid FROM wide w JOIN pg_class c ON c.oid = w.oid"
-	"  UNION ALL SELECT c.oid::int8, c.xmin, c.ctid FROM wide w"
-	"   JOIN pg_class c ON c.oid = w.reltoastrelid"
-	"  UNION ALL SELECT attnum, a.xmin, a.ctid FROM wide JOIN pg_attribute a ON attrelid = oid"
-	"   WHERE attnum > 0"
-	"  UNION ALL SELECT indexrelid::int8, i.xmin, i.ctid FROM rels"
+ * both. A row of `rels` is a table or a partition, and `classes` adds a hash of its columns. */
+static const char classes_sql[] =
+	"rels AS (SELECT oid AS root, oid, version, at, toast, schema FROM roots"
+	" UNION ALL SELECT root, c.oid, c.xmin, c.ctid, reltoastrelid, relnamespace FROM rels r"
+	" JOIN pg_inherits ON inhparent = r.oid JOIN pg_class c ON c.oid = inhrelid),"
+	"classes AS MATERIALIZED (SELECT * FROM rels, LATERAL ("
+	" SELECT coalesce(sum(hashtidextended(ctid, xmin::text::int8) >> 12), 0)::int8 AS columns,"
+	"  array_agg(atttypid) FILTER (WHERE atttypid >= 16384) AS types"
+	" FROM pg_attribute WHERE attrelid = rels.oid AND attnum > 0) a),"
+	"cols AS (SELECT unnest(types) AS atttypid FROM classes),";
+
+/* The name of an enum's copy depends on the other types of that name. */
+static const char digests_sql[] =
+	"own AS MATERIALIZED (SELECT oid, xmin, ctid, typrelid FROM pg_type"
+	" WHERE oid = ANY (ARRAY(SELECT part FROM parts)))"
+	" SELECT concat(root, ' ', sum(hashtidextended(at, id # (xmin::text::int8 << 32)))) FROM ("
+	"  SELECT root, columns # oid::int8, version, at FROM classes"
+	"  UNION ALL SELECT root, t.oid::int8, t.xmin, t.ctid FROM rels"
+	"   JOIN pg_class t ON t.oid = toast"
+	"  UNION ALL SELECT root, indexrelid::int8, i.xmin, i.ctid FROM rels"
 	"   JOIN pg_index i ON indrelid = oid"
-	"  UNION ALL SELECT oid::int8, i.xmin, i.ctid FROM rels JOIN pg_inherits i ON inhrelid = oid"
-	"  UNION ALL SELECT oid::int8, xmin, ctid FROM pg_namespace"
-	"   WHERE oid IN (SELECT relnamespace FROM rels JOIN pg_class USING (oid))"
-	"  UNION ALL SELECT k.oid::int8, k.xmin, k.ctid FROM roots r"
+	"  UNION ALL SELECT root, oid::int8, i.xmin, i.ctid FROM rels"
+	"   JOIN pg_inherits i ON inhrelid = oid"
+	"  UNION ALL SELECT r.oid, k.oid::int8, k.xmin, k.ctid FROM roots r"
 	"   JOIN pg_constraint k ON conrelid = r.oid"
 	"   WHERE contype = 'u' OR contype = 'n' AND NOT convalidated"
-	"  UNION ALL SELECT oid::int8, xmin, ctid FROM pg_collation WHERE oid >= 16384"
-	"  UNION ALL SELECT oid::int8, xmin, ctid FROM pg_enum"
-	"  UNION ALL SELECT oid::int8, xmin, ctid FROM pg_type"
-	"   WHERE oid IN (SELECT enumtypid FROM pg_enum UNION SELECT part FROM parts)"
-	"  UNION ALL SELECT oid::int8, xmin, ctid FROM pg_publication"
-	"  UNION ALL SELECT oid::int8, xmin, '(0,0)' FROM pub_schema"
-	"  UNION ALL SELECT oid::int8, xmin, ctid FROM pg_publication_rel"
-	" ) versions (id, xmin, at)";
+	"  UNION ALL SELECT root, p.oid::int8, p.xmin, p.ctid FROM rels"
+	"   JOIN pg_publication_rel p ON prrelid = rels.oid"
+	"  UNION ALL SELECT 0, oid::int8, xmin, ctid FROM pg_namespace"
+	"   WHERE oid = ANY (ARRAY(SELECT DISTINCT schema FROM rels))"
+	"  UNION ALL SELECT 0, oid::int8, xmin, ctid FROM own"
+	"  UNION ALL SELECT 0, a.* FROM own, LATERAL (SELECT attnum, xmin, ctid FROM pg_attribute"
+	"   WHERE attrelid = typrelid AND attnum > 0 OFFSET 0) a"
+	"  UNION ALL SELECT 0, oid::int8, xmin, ctid FROM pg_collation WHERE oid >= 16384"
+	"  UNION ALL SELECT 0, oid::int8, xmin, ctid FROM pg_enum"
+	"  UNION ALL SELECT 0, oid::int8, xmin, ctid FROM pg_type WHERE typname = ANY (ARRAY("
+	"   SELECT typname FROM pg_type WHERE oid = ANY (ARRAY(SELECT enumtypid FROM pg_enum))))"
+	"  UNION ALL SELECT 0, oid::int8, xmin, ctid FROM pg_publication"
+	"  UNION ALL SELECT 0, oid::int8, xmin, '(0,0)' FROM pub_schema"
+	" ) versions (root, id, xmin, at) GROUP BY root ORDER BY root";
 
 /* Its argument is the schema. The tables of extensions belong to those. */
 #define SCHEMA_SQL                                                            \
 	"relnamespace = (SELECT oid FROM pg_namespace WHERE nspname = %s) AND "   \
 	"relkind IN ('r', 'p') AND NOT relispartition AND oid >= 16384 AND NOT "  \
 	"EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND " \
-	"objid = c.oid AND deptype = 'e')"
+	"objid = c.oid AND refclassid = 'pg_extension'::regclass AND deptype = 'e')"
 
 /* Shapes store the number, so it must not change. Only an unknown cluster has 0. */
 static uint32_t
@@ -261,8 +268,9 @@ number_of_cluster(const char *text)
 	return number != 0 || text == NULL ? number : 1;
 }
 
+/* `columns` are those of pg_class that `roots` has. */
 static char *
-head_sql(const BifangCatalogQuery *q)
+head_sql(const BifangCatalogQuery *q, const char *columns)
 {
 	const char *schemas = q->version >= VERSION_WITH_SCHEMAS
 							  ? "SELECT s.xmin, s.oid, pnnspid FROM pg_publication_namespace s, "
@@ -271,11 +279,12 @@ head_sql(const BifangCatalogQuery *q)
 	const char *publication =
 		q->publication != NULL ? psprintf("pubname = %s", q->publication) : "false";
 	const char *roots =
-		q->relids != NULL ? psprintf("oid = ANY (%s)", q->relids) : psprintf(SCHEMA_SQL, q->schema);
+		psprintf("%s AND %s", q->relids != NULL ? psprintf("oid = ANY (%s)", q->relids) : "true",
+				 q->schema != NULL ? psprintf(SCHEMA_SQL, q->schema) : "true");
 
-	return psprintf("WITH RECURSIVE roots AS (SELECT oid FROM pg_class c WHERE %s), pub AS "
+	return psprintf("WITH RECURSIVE roots AS (SELECT %s FROM pg_class c WHERE %s), pub AS "
 					"(SELECT xmin, * FROM pg_publication WHERE %s), pub_schema AS (%s),",
-					roots, publication, schemas);
+					columns, roots, publication, schemas);
 }
 
 char *
@@ -285,13 +294,16 @@ bifang_catalog_query_shapes(const BifangCatalogQuery *q)
 		q->publication == NULL ? "true" : "(SELECT to_jsonb(pub) ->> 'pubgencols' = 's' FROM pub)";
 	const char *counts = q->only_published ? "(l.is_published OR n.published IS NOT NULL)" : "true";
 
-	return psprintf("%s%s" COLUMNS_SQL "%s%s%s%s" TABLES_SQL, head_sql(q), tree_sql,
+	return psprintf("%s%s" COLUMNS_SQL "%s%s%s%s" TABLES_SQL, head_sql(q, "oid"), tree_sql,
 					sends_generated, type_parts_sql, types_sql, own_types_sql, parts_sql,
 					number_of_cluster(q->cluster), counts);
 }
 
 char *
-bifang_catalog_query_digest(const BifangCatalogQuery *q)
+bifang_catalog_query_digests(const BifangCatalogQuery *q)
 {
-	return psprintf("%s%s%s", head_sql(q), type_parts_sql, digest_sql);
+	const char *columns =
+		"oid, xmin AS version, ctid AS at, reltoastrelid AS toast, relnamespace AS schema";
+
+	return psprintf("%s%s%s%s", head_sql(q, columns), classes_sql, type_parts_sql, digests_sql);
 }

@@ -20,8 +20,8 @@
 typedef struct BifangCatalogQuery
 {
 	int32_t version;	/* the source's server version, such as 150004 */
-	const char *relids; /* an array of the tables' OIDs; NULL: all tables of `schema` */
-	const char *schema; /* the schema's name, as an SQL literal */
+	const char *relids; /* an array of the tables' OIDs; NULL: all tables */
+	const char *schema; /* the schema's name, as an SQL literal; NULL: any schema */
 	/* the publication's name, as an SQL literal; NULL: changes are decoded without one */
 	const char *publication;
 	const char *cluster; /* text that begins with the source's system identifier; NULL: unknown */
@@ -30,7 +30,11 @@ typedef struct BifangCatalogQuery
 
 /* Returns a query that selects each source table's definition as JSON text, by ascending OID. */
 extern char *bifang_catalog_query_shapes(const BifangCatalogQuery *q);
-/* Returns a cheap query for a digest of the tables' catalog rows. Any DDL on them changes it. */
-extern char *bifang_catalog_query_digest(const BifangCatalogQuery *q);
+/*
+ * Returns a cheap query for a digest of each table's catalog rows, by ascending OID. A digest is a
+ * text that begins with the OID, and any DDL on its table changes it. The OID 0 stands for the
+ * types, collations and publications, on which any table's definition may depend.
+ */
+extern char *bifang_catalog_query_digests(const BifangCatalogQuery *q);
 
 #endif

@@ -86,6 +86,8 @@ store_error(void *arg)
 static void
 let_go(BifangFollower *f, bool after_error)
 {
+	if (f->run.upstream != NULL && !after_error)
+		bifang_describe_keep(f->run.upstream);
 	bifang_run_disconnect(&f->run, after_error);
 	if (f->has_stream)
 		bifang_set_release(f->schema, BIFANG_SET_STREAM);

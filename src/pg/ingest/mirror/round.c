@@ -236,6 +236,17 @@ follow(BifangRun *r, BifangMirror *m)
 		bifang_copy_later(r->set, m);
 }
 
+/* True if a change of the source's catalog may concern the mirror. Mirrors share their enums. */
+static bool
+is_concerned(const BifangRun *r, BifangMirror *m)
+{
+	const BfSourceShape *shape = bifang_mirror_shape(m);
+
+	return !bifang_set_rules(r->set)->follows_schema || r->set->digest == NULL || shape == NULL ||
+		   !bifang_json_equal(shape->json, bifang_source_json(r->tables, m->source)) ||
+		   bifang_types_may_change(r->set, shape);
+}
+
 static void
 apply_all(BifangRun *r, const BifangSourceTables *before, bool is_same)
 {
@@ -255,7 +266,7 @@ apply_all(BifangRun *r, const BifangSourceTables *before, bool is_same)
 		if (moves || m->state == BIFANG_MIRROR_COPYING ||
 			(m->state == BIFANG_MIRROR_WAITING && !is_retried(r, m)))
 			bifang_held_add(m, inbox, bifang_source_json(r->tables, m->source));
-		else if (!is_same || m->ends || m->state == BIFANG_MIRROR_WAITING ||
+		else if ((!is_same && is_concerned(r, m)) || m->ends || m->state == BIFANG_MIRROR_WAITING ||
 				 bifang_held_exist(m, inbox))
 			follow(r, m);
 	}

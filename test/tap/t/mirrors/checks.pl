@@ -13,7 +13,7 @@ my $lake = new_lake('checks', fsync => 'off', jit => 'off', autovacuum => 'off',
 
 allow_mirrors($lake);
 $lake->restart;
-my ($source, $arguments) = source_of($lake, 'remote');
+my ($source, $arguments) = source_of($lake, 'remote', log_statement => 'all');
 
 sub sql { my ($sql) = @_; return $lake->safe_psql('postgres', $sql); }
 sub app { my ($sql) = @_; return $source->safe_psql('postgres', "SET ROLE app; SET search_path = shop; $sql"); }
@@ -92,6 +92,18 @@ SKIP:
 	ok(lag_has('copy.a', 'alert IS NULL'), 'until it is excluded');
 }
 is(sql(q{SELECT verified_at FROM bifang.mirrors WHERE source_name = 'shop.idle'}), q{}, 'a mirror without the option is left alone');
+
+# The query for the definitions names its tables by an array, unless it wants all.
+my $logged = -s $source->logfile;
+my $idle = app(q{SELECT 'idle'::regclass::oid});
+
+app('TRUNCATE idle; INSERT INTO idle VALUES (1)');
+await('SELECT count(*) = 1 FROM copy.idle');
+sql(q{SELECT bifang.acknowledge_mirror('copy.idle')});
+app('INSERT INTO idle VALUES (2)');
+await('SELECT count(*) = 2 FROM copy.idle');
+my %described = map { $_ => 1 } slurp_file($source->logfile, $logged) =~ /FROM\ pg_class\ c\ WHERE\ (.*?)\ AND\ [^\n]*jsonb_strip_nulls/gx;
+is(join(q{ }, keys %described), "oid = ANY ('{$idle}'::oid[])", 'neither a TRUNCATE nor a new connection describes the other tables');
 
 sql('CREATE TABLE heap (id int PRIMARY KEY); INSERT INTO heap VALUES (1)');
 sql(q{SELECT bifang.create_mirror('heap', 'single', 'lake')});
