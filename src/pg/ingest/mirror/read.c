@@ -35,6 +35,9 @@ bifang_read_pages(const BifangRun *r, BifangPageRange *f)
 	for (;;)
 	{
 		bifang_upstream_give_way(r->upstream);
+		/* The host cancels a job for whose lock somebody waits. */
+		if (bifang_host()->cancelled(bifang_host()))
+			CHECK_FOR_INTERRUPTS();
 		if (r->upstream->calls->fetch(r->upstream, f))
 			return;
 		if (r->patience_ms >= 0 &&

@@ -7,6 +7,7 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 use Mirrors qw(allow_mirrors source_of await_following);
+use Peer;
 
 my $lake = new_lake('checks', fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none', client_min_messages => 'error',
 	shared_preload_libraries => 'bifang_fdw', 'bifang.worker_naptime' => 1, 'bifang.worker_launch_interval' => 1);
@@ -123,5 +124,19 @@ ok(is_verified_after('copy.p', sub { }), 'kept rows are no difference');
 plant('copy.p', 'DELETE FROM %s WHERE id = 2');
 ok(lag_has('copy.p', q{alert = 'differs'}), 'a mirror that has some gets an alert');
 is(sql('TABLE copy.p'), 1, 'and no copy');
+
+# A check that waits for its source has the mirror locked.
+my $migration = open_session($source);
+my $gave_way = qr/verify\ of\ table\ copy.p\ gave\ way/x;
+
+said($migration, 'BEGIN; LOCK shop.p2');
+$logged = -s $lake->logfile;
+for (my $try = 0; $try < 3 && !$lake->log_contains($gave_way, $logged); $try++)
+{
+	await(q{SELECT count(*) > 0 FROM pg_locks WHERE relation = 'copy.p'::regclass AND mode = 'ShareUpdateExclusiveLock'});
+	sql('ALTER FOREIGN TABLE copy.p OWNER TO CURRENT_USER');
+}
+ok($lake->log_contains($gave_way, $logged), 'a check gives way to a statement that waits for the mirror');
+$migration->quit;
 is(sql('SELECT count(*) FROM bifang.jobs WHERE error IS NOT NULL'), 0, 'no job has failed');
 done_testing();
