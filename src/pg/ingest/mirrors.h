@@ -33,6 +33,8 @@ typedef struct BifangMirrorAlert
 
 /* Returns all causes that the owner has not acknowledged, as one alert. NULL: there is none. */
 extern BifangMirrorAlert *bifang_mirror_alert(Oid target);
+/* Accepts the present causes of the alert, and returns their number. */
+extern int bifang_mirror_acknowledge(Oid relid);
 /*
  * Returns when the worker is to compare the table with its source; DT_NOEND if never. Without
  * `row`, it reads no metadata, and so misses other engines' commits.

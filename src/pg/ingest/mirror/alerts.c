@@ -1,5 +1,5 @@
 /*
- * pg/ingest/mirror/alerts.c: the alerts of a mirror in bifang.lag; bifang.acknowledge_mirror().
+ * pg/ingest/mirror/alerts.c: the alerts of a mirror in bifang.lag.
  *
  * An alert is computed from the present state, so it ends with its cause:
  *
@@ -12,22 +12,17 @@
  */
 #include "pg/ingest/mirror/alerts.h"
 
-#include "miscadmin.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 
-#include "pg/ingest/capture/locks.h"
 #include "pg/ingest/capture/registry.h"
 #include "pg/ingest/mirror/internal.h"
 #include "pg/ingest/mirrors.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
-#include "pg/table/table.h"
-
-PG_FUNCTION_INFO_V1(bifang_acknowledge_mirror);
 
 #define THE_TABLE ""
-#define STALE_HINT "Change the view, or call bifang.acknowledge_mirror()."
+#define STALE_HINT "Change the view, or call bifang.acknowledge()."
 
 /* ---- former names ---- */
 
@@ -183,13 +178,13 @@ add_differences(List *causes, const BifangMirror *m, const BfSourceShape *shape)
 	if (shape->has_heirs)
 		causes = add_cause(causes, "differs",
 						   "the mirror lacks the rows of the tables that inherit from its source",
-						   "Mirror those tables too, and call bifang.acknowledge_mirror().");
+						   "Mirror those tables too, and call bifang.acknowledge().");
 	bifang_foreach (String, name, m->check.missing)
 		if (set == NULL || !bifang_is_excluded(set, m->name, strVal(name)))
 			causes =
 				add_cause(causes, "differs",
 						  psprintf("the mirror lacks column \"%s\" of its source", strVal(name)),
-						  "Exclude the column, or call bifang.acknowledge_mirror().");
+						  "Exclude the column, or call bifang.acknowledge().");
 	return causes;
 }
 
@@ -247,20 +242,10 @@ bifang_alerts_forget_ended(BifangMirror *m)
 		m->acknowledged = list_intersection(m->acknowledged, messages_of(causes_of(m)));
 }
 
-Datum
-bifang_acknowledge_mirror(PG_FUNCTION_ARGS)
+int
+bifang_alerts_acknowledge(BifangMirror *m)
 {
-	const Oid relid = PG_GETARG_OID(0);
-	BifangMirrorSet *set;
-	BifangMirror *m;
-
-	PreventCommandIfReadOnly("bifang.acknowledge_mirror()");
-	bifang_ingest_check_isolation("bifang.acknowledge_mirror()");
-	bifang_table_check_owner(relid);
-	set = bifang_set_required(bifang_set_lock_of_mirror(relid), relid);
-	m = bifang_set_mirror(set, relid);
 	m->acknowledged = messages_of(causes_of(m));
 	m->is_changed = true;
-	bifang_set_store(set);
-	PG_RETURN_INT32(list_length(m->acknowledged));
+	return list_length(m->acknowledged);
 }

@@ -15,5 +15,7 @@
 extern void bifang_alerts_note_renames(BifangMirror *m, const BfSourceShape *now);
 /* Forgets the acknowledgements whose causes have ended, so that these raise an alert again. */
 extern void bifang_alerts_forget_ended(BifangMirror *m);
+/* Acknowledges the present causes, and returns their number. */
+extern int bifang_alerts_acknowledge(BifangMirror *m);
 
 #endif

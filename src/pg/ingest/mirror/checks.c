@@ -22,6 +22,7 @@
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/work/warnings.h"
 #include "pg/dml/change/concurrent_move.h"
+#include "pg/ingest/capture/locks.h"
 #include "pg/ingest/capture/registry.h"
 #include "pg/ingest/mirror/alerts.h"
 #include "pg/ingest/mirror/internal.h"
@@ -29,6 +30,7 @@
 #include "pg/server/attempt.h"
 #include "pg/server/roles.h"
 #include "pg/server/sql.h"
+#include "pg/table/table.h"
 
 /* The check of the new copy, and the next one. */
 #define PROBATION_CHECKS 2
@@ -41,7 +43,7 @@
 
 typedef struct Checking
 {
-	BifangComparison comparison;
+	BifangMirrorComparison comparison;
 	int64 table_id;
 	bool takes_writes;
 	BifangMirrorCheck seen; /* the definition and the snapshot from before the comparison */
@@ -100,21 +102,26 @@ bifang_mirror_check_due(const BifangOptions *o, const BifangLakeTable *row)
 
 /* ---- the job ---- */
 
-static void
+/* Returns whether the check is due. The scheduler may know an earlier state of the table. */
+static bool
 look_at_lake(Checking *c)
 {
 	const BifangIdentitySwitch before = bifang_become_owner(c->comparison.target);
 	const BfIceSnapshot *head = NULL;
 	BifangLakeTable row;
 	BifangOptions o;
+	TimestampTz due = DT_NOEND;
 
 	bifang_options_get(c->comparison.target, &o);
 	if (bifang_catalog_table_now(c->table_id, &row))
+		due = bifang_mirror_check_due(&o, &row);
+	if (due != DT_NOEND)
 		head = bf_ice_ref(metadata_of(&row), BF_ICE_BRANCH_MAIN);
 	c->takes_writes = !o.read_only;
 	c->seen.snapshot = head != NULL ? head->id : -1;
 	c->seen.sequence = head != NULL ? head->sequence_number : 0;
 	bifang_become_again(before);
+	return due <= GetCurrentTimestamp();
 }
 
 static void
@@ -179,12 +186,10 @@ check(void *arg)
 	BifangMirrorSet *set;
 	BifangMirror *m = bifang_mirror_of(target);
 
-	c->is_done =
-		m == NULL || m->state == BIFANG_MIRROR_DROPPED || m->state == BIFANG_MIRROR_LEFT_OUT;
-	if (c->is_done || m->state != BIFANG_MIRROR_FOLLOWING || get_rel_name(target) == NULL)
-		return;
 	bifang_capture_set("lock_timeout", psprintf("%d", PATIENCE_MS));
-	look_at_lake(c);
+	c->is_done = m == NULL || get_rel_name(target) == NULL || !look_at_lake(c);
+	if (c->is_done || m->state != BIFANG_MIRROR_FOLLOWING)
+		return;
 	set = lock_set(target);
 	if (set == NULL)
 		return;
@@ -221,4 +226,19 @@ bifang_mirror_check_job(Oid target, int64 table_id)
 		error->sqlerrcode != ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE)
 		ReThrowError(error);
 	return error == NULL && c.is_done;
+}
+
+int
+bifang_mirror_acknowledge(Oid relid)
+{
+	BifangMirrorSet *set;
+	int n;
+
+	PreventCommandIfReadOnly("bifang.acknowledge()");
+	bifang_ingest_check_isolation("bifang.acknowledge()");
+	bifang_table_check_owner(relid);
+	set = bifang_set_required(bifang_set_lock_of_mirror(relid), relid);
+	n = bifang_alerts_acknowledge(bifang_set_mirror(set, relid));
+	bifang_set_store(set);
+	return n;
 }

@@ -43,7 +43,7 @@ PG_FUNCTION_INFO_V1(bifang_verify_mirror);
 typedef struct Verifying
 {
 	BifangRun run;
-	BifangComparison *result;
+	BifangMirrorComparison *result;
 	BifangMirror *mirror;
 	Relation target;
 	Snapshot snap; /* of the mirror */
@@ -406,7 +406,7 @@ verify(BifangRun *r)
 }
 
 void
-bifang_mirror_compare(BifangMirrorSet *set, BifangComparison *c)
+bifang_mirror_compare(BifangMirrorSet *set, BifangMirrorComparison *c)
 {
 	Verifying v = {.run = {.set = set, .asked = c->target, .patience_ms = c->patience_ms},
 				   .result = c,
@@ -422,7 +422,7 @@ bifang_verify_mirror(PG_FUNCTION_ARGS)
 {
 	const Oid relid = PG_GETARG_OID(0);
 	BifangShow rows = bifang_show_begin(fcinfo);
-	BifangComparison c = {relid, -1, &rows};
+	BifangMirrorComparison c = {relid, -1, &rows};
 	BifangMirrorSet *set;
 
 	PreventCommandDuringRecovery("bifang.verify_mirror()");

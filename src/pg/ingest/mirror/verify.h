@@ -9,7 +9,7 @@
 #include "pg/catalog/show.h"
 #include "pg/ingest/capture/set.h"
 
-typedef struct BifangComparison
+typedef struct BifangMirrorComparison
 {
 	Oid target;
 	int patience_ms;  /* how long to wait for the source's locks; negative: for ever */
@@ -22,12 +22,12 @@ typedef struct BifangComparison
 	int64 n_differences;
 	int64 n_replaced; /* values that are equal only by the option bad_values */
 	List *missing;	  /* names (String) of the source's columns that the mirror should have too */
-} BifangComparison;
+} BifangMirrorComparison;
 
 /*
  * Compares, and writes nothing. The caller holds the set's BIFANG_SET_STREAM, which this releases.
  * Raises 55000 if the mirror does not follow its source at the moment.
  */
-extern void bifang_mirror_compare(BifangMirrorSet *set, BifangComparison *c);
+extern void bifang_mirror_compare(BifangMirrorSet *set, BifangMirrorComparison *c);
 
 #endif

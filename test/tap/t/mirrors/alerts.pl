@@ -18,7 +18,7 @@ my $lag = q{SELECT table_name, alert, problem FROM bifang.lag WHERE alert IS NOT
 sub sql { my ($sql) = @_; return said($here, $sql); }
 sub app { my ($sql) = @_; return said($there, $sql); }
 sub migrate { my ($sql) = @_; return app($sql) . sql(q{SELECT FROM bifang.ingest_schema('copy');} . $lag); }
-sub acknowledge { my ($table) = @_; return sql("SELECT bifang.acknowledge_mirror('$table'); $lag"); }
+sub acknowledge { my ($table) = @_; return sql("SELECT bifang.acknowledge('$table'); $lag"); }
 sub verify { my ($table) = @_; return join q{}, ($lake->psql('postgres', "SELECT * FROM bifang.verify_mirror('$table')"))[ 1, 2 ]; }
 
 # Returns the statements that the source gets while the code runs.
@@ -54,7 +54,7 @@ sub columns
 	like(migrate('ALTER TABLE t RENAME n TO n_old; ALTER TABLE t RENAME n2 TO n'), qr/\At\|stale\|view\ public.report\ uses\ column\ "n_old",\ whose\ former\ name\ "n"/x,
 		'a view that stays with a replaced column has one');
 	like(migrate('ALTER TABLE t RENAME n_old TO older'), qr/"older",\ whose\ former\ name\ "n"/x, 'also after another rename');
-	like(sql(q{SET ROLE ann; SELECT bifang.acknowledge_mirror('copy.t'); RESET ROLE}), qr/^42501/x, 'only the owner can acknowledge it');
+	like(sql(q{SET ROLE ann; SELECT bifang.acknowledge('copy.t'); RESET ROLE}), qr/^42501/x, 'only the owner can acknowledge it');
 	is(acknowledge('copy.t'), 1, 'which ends it');
 	like(migrate('ALTER TABLE t DROP older'), qr/\At\|stale\|view\ public.report\ uses\ column\ "older",\ which\ has\ no\ source/x, 'a dropped column is a new cause');
 	return is(sql("CREATE OR REPLACE VIEW report AS SELECT id, n FROM copy.t; $lag"), q{}, 'that ends with the change of the view');

@@ -100,7 +100,7 @@ my $idle = app(q{SELECT 'idle'::regclass::oid});
 
 app('TRUNCATE idle; INSERT INTO idle VALUES (1)');
 await('SELECT count(*) = 1 FROM copy.idle');
-sql(q{SELECT bifang.acknowledge_mirror('copy.idle')});
+sql(q{SELECT bifang.acknowledge('copy.idle')});
 app('INSERT INTO idle VALUES (2)');
 await('SELECT count(*) = 2 FROM copy.idle');
 my %described = map { $_ => 1 } slurp_file($source->logfile, $logged) =~ /FROM\ pg_class\ c\ WHERE\ (.*?)\ AND\ [^\n]*jsonb_strip_nulls/gx;
@@ -111,7 +111,7 @@ sql(q{SELECT bifang.create_mirror('heap', 'single', 'lake')});
 ok(is_verified_after('single', sub { sql(q{ALTER SERVER lake OPTIONS (verify_interval '1')}) }), "a server's option applies to a single mirror");
 sql('INSERT INTO single VALUES (2)');
 ok(lag_has('single', q{alert = 'differs'}), 'which takes writes, and so gets an alert');
-is(sql(q{SELECT count(*) FROM single; SELECT bifang.acknowledge_mirror('single'); SELECT count(alert) FROM bifang.lag WHERE table_name = 'single'}), "2\n1\n0", 'but no copy');
+is(sql(q{SELECT count(*) FROM single; SELECT bifang.acknowledge('single'); SELECT count(alert) FROM bifang.lag WHERE table_name = 'single'}), "2\n1\n0", 'but no copy');
 sql(q{ALTER FOREIGN TABLE single OPTIONS (read_only 'true')});
 ok(await('SELECT count(*) = 1 FROM single'), 'once it is read-only, it is copied again');
 
