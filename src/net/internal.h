@@ -7,6 +7,7 @@
 #include <stdatomic.h>
 
 #include "net/kafka_fetch.h"
+#include "net/kafka_window.h"
 #include "net/rdkafka.h"
 
 /* How long the library may wait before somebody looks whether we are cancelled. */
@@ -26,6 +27,41 @@ typedef struct BfiKafkaQuestion
 	rd_kafka_resp_err_t code;
 } BfiKafkaQuestion;
 
+/* A record of a window. */
+typedef struct BfiKafkaCopy
+{
+	int64_t offset;
+	int64_t timestamp_ms;
+	BfView key;
+	BfView value;
+	int32_t epoch;
+	int32_t n_headers; /* -1: they are damaged */
+	BfView *headers;   /* keys and values in turns */
+} BfiKafkaCopy;
+
+/* All records of a window's partition from offset `first` up to before `end`. */
+typedef struct BfiKafkaHeld
+{
+	int64_t first;
+	int64_t end;
+	int32_t n;
+	int32_t room;
+	BfiKafkaCopy *records;
+} BfiKafkaHeld;
+
+struct BfKafkaWindow
+{
+	int32_t n;
+	BfiKafkaHeld *partitions;
+};
+
+static inline bool
+bfi_kafka_window_has(const BfKafkaWindow *w, int32_t partition, int64_t offset)
+{
+	return w != NULL && partition < w->n && offset >= w->partitions[partition].first &&
+		   offset < w->partitions[partition].end;
+}
+
 struct BfKafkaClient
 {
 	const BfNetHost *net;
@@ -43,6 +79,8 @@ struct BfKafkaClient
 	int64_t replaced_ms;			/* when a refused token was replaced; 0 = never */
 	char token[BF_TOKEN_BYTES_MAX]; /* the library's; empty = none */
 	int64_t opened_ms;
+	int64_t kept_us; /* when it was kept (kafka_kept.h); 0 once a broker has answered again */
+	const BfKafkaWindow *window;	 /* borrowed; may be NULL */
 	bool all_down;					 /* the library has said so */
 	bool only_refused;				 /* all that was heard of is refused connections */
 	bool sleeps;					 /* see wake() in kafka_fetch.c */
@@ -60,6 +98,9 @@ struct BfKafkaClient
 			*held; /* room for BFI_KAFKA_QUEUE_RECORDS; those from `next` on are owned */
 		int32_t n_held;
 		int32_t next;
+		/* Of the window, if the records come from there; the library is then halted. */
+		const BfiKafkaHeld *copies;
+		int32_t next_copy;
 	} fetch;
 	struct
 	{
@@ -84,6 +125,11 @@ bfi_kafka_refused(BfKafkaClient *c, rd_kafka_resp_err_t code, BfError *err) BF_M
 extern void bfi_kafka_fetch_stop(BfKafkaClient *c);
 /* Lets the library stop fetching, and keeps the held records. */
 extern void bfi_kafka_fetch_halt(BfKafkaClient *c);
+
+/* The record that a message has. */
+extern BfKafkaRecord bfi_kafka_record(const BfKafkaClient *c, const rd_kafka_message_t *m);
+/* Gives up a use of a client, and frees it after the last. It may wait, so it is for threads. */
+extern void bfi_kafka_leave(void *client);
 
 /* kafka_token.c. Gives the library a token if it needs one, and its last is getting old. */
 extern BfStatus bfi_kafka_renew_token(BfKafkaClient *c, BfError *err) BF_MUST_CHECK;

@@ -385,11 +385,10 @@ forget_answer(BfKafkaClient *c)
 	c->question = (BfiKafkaQuestion){0};
 }
 
-/* An errand. The last user frees the client. */
-static void
-leave(void *arg)
+void
+bfi_kafka_leave(void *client)
 {
-	BfKafkaClient *c = arg;
+	BfKafkaClient *c = client;
 
 	if (atomic_fetch_sub(&c->users, 1) > 1)
 		return;
@@ -406,7 +405,7 @@ bf_kafka_close(BfKafkaClient *c)
 {
 	BF_ASSERT(atomic_load(&c->users) >= 1);
 	c->net->release_files(c->n_files);
-	c->net->errand(leave, c, BF_ERRAND_BRIEFLY);
+	c->net->errand(bfi_kafka_leave, c, BF_ERRAND_BRIEFLY);
 }
 
 /* What is in the partition's queue, and the answer that is still on its way, would stay there as
@@ -437,6 +436,7 @@ bfi_kafka_fetch_stop(BfKafkaClient *c)
 		c->rd->message_destroy(c->fetch.held[c->fetch.next++]);
 	bfi_kafka_fetch_halt(c);
 	c->fetch.next = c->fetch.n_held = 0;
+	c->fetch.copies = NULL;
 	c->fetch.halted = false;
 	c->fetch.partition = -1;
 }
@@ -444,6 +444,7 @@ bfi_kafka_fetch_stop(BfKafkaClient *c)
 bool
 bf_kafka_rest(BfKafkaClient *c)
 {
+	c->window = NULL;
 	if (!c->broken)
 		bfi_kafka_fetch_stop(c);
 	return !c->broken && c->produce.delivered == c->produce.given;
@@ -453,6 +454,22 @@ const BfKafkaSettings *
 bf_kafka_settings(const BfKafkaClient *c)
 {
 	return &c->settings;
+}
+
+bool
+bf_kafka_serves(const BfKafkaClient *c, const BfKafkaSettings *settings)
+{
+	BfKafkaSettings own = c->settings;
+
+	own.timeout_s = settings->timeout_s;
+	return bf_kafka_settings_equal(&own, settings);
+}
+
+void
+bf_kafka_set_timeout(BfKafkaClient *c, int32_t timeout_s)
+{
+	BF_ASSERT(timeout_s > 0);
+	c->settings.timeout_s = timeout_s;
 }
 
 BfStatus
@@ -491,7 +508,7 @@ attempt(void *arg)
 	for (int i = 0; q->offsets != NULL && i < q->offsets->cnt; i++)
 		if (q->code == RD_KAFKA_RESP_ERR_NO_ERROR)
 			q->code = q->offsets->elems[i].err;
-	leave(c);
+	bfi_kafka_leave(c);
 }
 
 /* Attempts are short at first, for between them a refusal of the login is heard. */
@@ -525,6 +542,8 @@ ask(BfKafkaClient *c, Attempts *t, BfError *err)
 		c->refusal = RD_KAFKA_RESP_ERR_NO_ERROR;
 	if (q->metadata != NULL && q->metadata->broker_cnt > c->n_files / BROKER_FILES)
 		c->n_files += c->net->reserve_files(q->metadata->broker_cnt * BROKER_FILES - c->n_files);
+	if (t->done && q->offsets != NULL)
+		c->kept_us = 0;
 	if (t->done)
 		return BF_OK;
 	if (q->metadata != NULL && q->metadata->topic_cnt == 1 &&
@@ -597,6 +616,45 @@ bf_kafka_offsets(BfKafkaClient *c, const char *topic, int32_t first, int32_t n, 
 		BF_DATA(err, p->offset >= (when < 0 ? 0 : -1) && p->offset < INT64_MAX, -1,
 				"a broker says offset %lld", (long long) p->offset);
 		offsets[p->partition - first] = p->offset;
+	}
+	return BF_OK;
+}
+
+static BfStatus
+ask_ends(BfKafkaClient *c, const BfKafkaEnds *topics, int32_t n, BfError *err)
+{
+	for (Attempts t = {bfi_kafka_deadline(c), FIRST_ATTEMPT_MS, false}; !t.done;)
+	{
+		rd_kafka_topic_partition_list_t *list = c->rd->topic_partition_list_new(n);
+
+		forget_answer(c);
+		c->question.offsets = list;
+		for (const BfKafkaEnds *e = topics; e < topics + n; e++)
+			for (int32_t p = 0; p < e->n_partitions; p++)
+				c->rd->topic_partition_list_add(list, e->topic, p)->offset = BF_KAFKA_END;
+		BF_TRY(ask(c, &t, err));
+	}
+	return BF_OK;
+}
+
+BfStatus
+bf_kafka_ends(BfKafkaClient *c, const BfKafkaEnds *topics, int32_t n, BfError *err)
+{
+	const BfKafkaEnds *e = topics;
+
+	for (; must_forget_topics(c) && e < topics + n; e++)
+		BF_TRY(bf_kafka_offsets(c, e->topic, 0, e->n_partitions, BF_KAFKA_END, e->ends, err));
+	if (e == topics + n)
+		return BF_OK;
+	BF_TRY(bfi_kafka_use_topic(c, e->topic, err));
+	BF_TRY(ask_ends(c, topics, n, err));
+	for (int i = 0; i < c->question.offsets->cnt; i++)
+	{
+		const rd_kafka_topic_partition_t *p = &c->question.offsets->elems[i];
+
+		while (strcmp(e->topic, p->topic) != 0)
+			e = e + 1 < topics + n ? e + 1 : topics;
+		e->ends[p->partition] = p->offset;
 	}
 	return BF_OK;
 }

@@ -1,8 +1,8 @@
 /*
  * net/kafka_client.h: connections to the brokers of a Kafka cluster, and questions to them.
  *
- * A client either fetches (kafka_fetch.h) or produces (kafka_produce.h). It belongs to no consumer
- * group, commits no offset and creates no topic. Its threads are librdkafka's, which blocks all
+ * A client either fetches (kafka_fetch.h) or produces (kafka_produce.h). It joins no consumer
+ * group and creates no topic. Its threads are librdkafka's, which blocks all
  * signals in them; they call nothing of ours.
  *
  * What may pass, a broker that restarts or a leader that moves, is waited for, but no longer than
@@ -55,6 +55,9 @@ extern void bf_kafka_close(BfKafkaClient *c);
 /* Ends what it fetches. false: it has failed or was cancelled, and can only be closed. */
 extern bool bf_kafka_rest(BfKafkaClient *c);
 extern const BfKafkaSettings *bf_kafka_settings(const BfKafkaClient *c);
+/* Has it these settings, apart from the timeout? */
+extern bool bf_kafka_serves(const BfKafkaClient *c, const BfKafkaSettings *settings);
+extern void bf_kafka_set_timeout(BfKafkaClient *c, int32_t timeout_s);
 
 /* Names of all topics that the user may know of, in `a` and in no order. */
 extern BfStatus bf_kafka_topics(BfKafkaClient *c, BfArena *a, const char ***names, int32_t *n,
@@ -71,5 +74,16 @@ bf_kafka_partitions(BfKafkaClient *c, const char *topic, int32_t *n, BfError *er
  * one segment only, so -1 does not prove that there is no such record. */
 extern BfStatus bf_kafka_offsets(BfKafkaClient *c, const char *topic, int32_t first, int32_t n,
 								 int64_t when, int64_t *offsets, BfError *err) BF_MUST_CHECK;
+
+typedef struct BfKafkaEnds
+{
+	const char *topic;
+	int32_t n_partitions;
+	int64_t *ends;
+} BfKafkaEnds;
+
+/* Fills in the BF_KAFKA_END of n different topics, with one request to each broker. */
+extern BfStatus
+bf_kafka_ends(BfKafkaClient *c, const BfKafkaEnds *topics, int32_t n, BfError *err) BF_MUST_CHECK;
 
 #endif

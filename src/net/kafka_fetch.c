@@ -5,7 +5,9 @@
 
 #include <stdio.h>
 
+#include "base/sort.h"
 #include "net/internal.h"
+#include "vec/batch.h"
 #include "vec/batch.h"
 
 /* How long bf_kafka_fetch_rest collects records. */
@@ -21,12 +23,48 @@ typedef struct Taking
 	BfError *err;
 } Taking;
 
+/* As bf_kafka_fetch_start, if the client's window has the offset. */
+static bool
+start_in_window(BfKafkaClient *c, int32_t partition, int64_t offset)
+{
+	const BfiKafkaHeld *h;
+
+	if (!bfi_kafka_window_has(c->window, partition, offset))
+		return false;
+	h = c->fetch.copies = &c->window->partitions[partition];
+	BF_SEARCH(int32_t, c->fetch.next_copy, h->n, i, h->records[i].offset < offset);
+	c->fetch.partition = partition;
+	c->fetch.halted = true;
+	return true;
+}
+
+static BfStatus
+fetch_from_window(BfKafkaClient *c, BfKafkaEach each, void *arg, BfKafkaFetched *out, BfError *err)
+{
+	const BfiKafkaHeld *h = c->fetch.copies;
+
+	for (int32_t i = 0; i < BF_BATCH_ROWS && c->fetch.next_copy < h->n; i++)
+	{
+		const BfiKafkaCopy *r = &h->records[c->fetch.next_copy++];
+
+		BF_TRY(each(arg, &(BfKafkaRecord){r->offset, r->timestamp_ms, r->key, r->value, c, NULL, r},
+					err));
+	}
+	if (c->fetch.next_copy < h->n)
+		return BF_OK;
+	out->log_end = h->end;
+	bfi_kafka_fetch_stop(c);
+	return BF_OK;
+}
+
 BfStatus
 bf_kafka_fetch_start(BfKafkaClient *c, const char *topic, int32_t partition, int64_t offset,
 					 BfError *err)
 {
 	BF_ASSERT(!c->settings.produces && partition >= 0 && offset >= 0);
 	bfi_kafka_fetch_stop(c);
+	if (start_in_window(c, partition, offset))
+		return BF_OK;
 	BF_TRY(bfi_kafka_use_topic(c, topic, err));
 	c->fetch.queue = c->rd->queue_get_partition(c->handle, topic, partition);
 	BF_NEVER(err, c->fetch.queue == NULL);
@@ -36,6 +74,17 @@ bf_kafka_fetch_start(BfKafkaClient *c, const char *topic, int32_t partition, int
 	c->fetch.partition = partition;
 	c->fetch.records = c->fetch.bytes = 0;
 	return BF_OK;
+}
+
+BfKafkaRecord
+bfi_kafka_record(const BfKafkaClient *c, const rd_kafka_message_t *m)
+{
+	return (BfKafkaRecord){.offset = m->offset,
+						   .timestamp_ms = c->rd->message_timestamp(m, NULL),
+						   .key = {m->key, (uint32_t) m->key_len},
+						   .value = {m->payload, (uint32_t) m->len},
+						   .client = c,
+						   .message = m};
 }
 
 static void
@@ -49,12 +98,7 @@ take(rd_kafka_message_t *m, void *arg)
 		return;
 	if (BF_LIKELY(m->err == RD_KAFKA_RESP_ERR_NO_ERROR))
 	{
-		const BfKafkaRecord r = {m->offset,
-								 c->rd->message_timestamp(m, NULL),
-								 {m->key, (uint32_t) m->key_len},
-								 {m->payload, (uint32_t) m->len},
-								 c,
-								 m};
+		const BfKafkaRecord r = bfi_kafka_record(c, m);
 
 		BF_ASSERT(m->partition == c->fetch.partition);
 		c->fetch.bytes += (int64_t) m->len;
@@ -143,6 +187,8 @@ bf_kafka_fetch(BfKafkaClient *c, BfKafkaEach each, void *arg, BfKafkaFetched *ou
 	BF_ASSERT(c->fetch.partition >= 0);
 	*out = (BfKafkaFetched){.log_end = -1};
 	BF_TRY(bf_check_cancel(c->net->host, err));
+	if (c->fetch.copies != NULL)
+		return fetch_from_window(c, each, arg, out, err);
 	if (c->fetch.halted)
 		return take_held(&t);
 	while ((n = c->rd->consume_callback(c->topic, c->fetch.partition, BFI_KAFKA_WAIT_MS, take,
@@ -156,9 +202,20 @@ bf_kafka_fetch(BfKafkaClient *c, BfKafkaEach each, void *arg, BfKafkaFetched *ou
 	return t.status;
 }
 
-BfStatus
-bf_kafka_record_header(const BfKafkaRecord *r, size_t i, BfView *key, BfView *value, bool *found,
-					   BfError *err)
+static rd_kafka_resp_err_t
+header_of_copy(const BfiKafkaCopy *r, size_t i, BfView *key, BfView *value)
+{
+	if (r->n_headers < 0)
+		return RD_KAFKA_RESP_ERR__BAD_MSG;
+	if (i >= (size_t) r->n_headers)
+		return RD_KAFKA_RESP_ERR__NOENT;
+	*key = r->headers[2 * i];
+	*value = r->headers[2 * i + 1];
+	return RD_KAFKA_RESP_ERR_NO_ERROR;
+}
+
+static rd_kafka_resp_err_t
+header_of_message(const BfKafkaRecord *r, size_t i, BfView *key, BfView *value)
 {
 	const BfiRdkafka *rd = r->client->rd;
 	rd_kafka_headers_t *headers;
@@ -169,14 +226,24 @@ bf_kafka_record_header(const BfKafkaRecord *r, size_t i, BfView *key, BfView *va
 
 	if (code == RD_KAFKA_RESP_ERR_NO_ERROR)
 		code = rd->header_get_all(headers, i, &name, &bytes, &n);
-	*found = code == RD_KAFKA_RESP_ERR_NO_ERROR;
-	BF_DATA(err, *found || code == RD_KAFKA_RESP_ERR__NOENT, -1,
-			"the headers of the record at offset %lld are damaged", (long long) r->offset);
-	if (!*found)
-		return BF_OK;
+	if (code != RD_KAFKA_RESP_ERR_NO_ERROR)
+		return code;
 	BF_ASSERT(name != NULL && n <= INT32_MAX);
 	*key = (BfView){(const uint8_t *) name, (uint32_t) strlen(name)};
 	*value = (BfView){bytes, (uint32_t) n};
+	return code;
+}
+
+BfStatus
+bf_kafka_record_header(const BfKafkaRecord *r, size_t i, BfView *key, BfView *value, bool *found,
+					   BfError *err)
+{
+	const rd_kafka_resp_err_t code = r->copy != NULL ? header_of_copy(r->copy, i, key, value)
+													 : header_of_message(r, i, key, value);
+
+	*found = code == RD_KAFKA_RESP_ERR_NO_ERROR;
+	BF_DATA(err, *found || code == RD_KAFKA_RESP_ERR__NOENT, -1,
+			"the headers of the record at offset %lld are damaged", (long long) r->offset);
 	return BF_OK;
 }
 
@@ -185,6 +252,6 @@ bf_kafka_record_epoch(const BfKafkaRecord *r, int32_t *epoch, BfError *err)
 {
 	if (r->client->rd->message_leader_epoch == NULL)
 		BF_FAIL(err, BF_ERR_UNSUPPORTED, "leader epochs need librdkafka 2.1 or later");
-	*epoch = r->client->rd->message_leader_epoch(r->message);
+	*epoch = r->copy != NULL ? r->copy->epoch : r->client->rd->message_leader_epoch(r->message);
 	return BF_OK;
 }

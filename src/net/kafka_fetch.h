@@ -17,7 +17,8 @@ typedef struct BfKafkaRecord
 	BfView key;
 	BfView value;
 	const BfKafkaClient *client;
-	const void *message;
+	const void *message; /* the library's; NULL: it is a copy in a window */
+	const struct BfiKafkaCopy *copy;
 } BfKafkaRecord;
 
 typedef BfStatus (*BfKafkaEach)(void *arg, const BfKafkaRecord *r, BfError *err);

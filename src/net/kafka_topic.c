@@ -137,6 +137,18 @@ bf_kafka_origin(BfKafkaClient *c, const char *topic, int32_t partition, uint64_t
 	return BF_OK;
 }
 
+BfStatus
+bf_kafka_window_shows(BfKafkaClient *c, const char *topic, const BfKafkaWitness *w, bool *out,
+					  BfError *err)
+{
+	BfiKafkaFirst f = {.offset = -1};
+
+	if (bf_kafka_window_has(c->window, (int32_t) w->partition, w->offset))
+		BF_TRY(bfi_kafka_fetch_first(c, topic, (int32_t) w->partition, w->offset, &f, err));
+	*out = f.offset == w->offset && f.hash == w->hash;
+	return BF_OK;
+}
+
 static BfStatus
 find_witness(BfKafkaClient *c, const char *topic, BfKafkaMoment *m, BfError *err)
 {
@@ -149,18 +161,30 @@ find_witness(BfKafkaClient *c, const char *topic, BfKafkaMoment *m, BfError *err
 }
 
 BfStatus
+bf_kafka_moment_ends(BfKafkaClient *c, BfArena *a, const char *topic, BfKafkaMoment *out,
+					 BfError *err)
+{
+	*out = (BfKafkaMoment){.witness.partition = -1};
+	BF_TRY(bf_kafka_partitions(c, topic, &out->n_partitions, err));
+	BF_NEW(a, out->starts, out->n_partitions, err);
+	BF_NEW(a, out->ends, out->n_partitions, err);
+	return bf_kafka_offsets(c, topic, 0, out->n_partitions, BF_KAFKA_END, out->ends, err);
+}
+
+BfStatus
+bf_kafka_moment_starts(BfKafkaClient *c, const char *topic, BfKafkaMoment *m, BfError *err)
+{
+	BF_TRY(bf_kafka_offsets(c, topic, 0, m->n_partitions, BF_KAFKA_START, m->starts, err));
+	for (int32_t i = 0; i < m->n_partitions; i++)
+		m->starts[i] = m->starts[i] < m->ends[i] ? m->starts[i] : m->ends[i];
+	return BF_OK;
+}
+
+BfStatus
 bf_kafka_moment(BfKafkaClient *c, BfArena *a, const char *topic, BfKafkaMoment *out, BfError *err)
 {
-	BfKafkaMoment m = {.witness.partition = -1};
-
-	BF_TRY(bf_kafka_partitions(c, topic, &m.n_partitions, err));
-	BF_NEW(a, m.starts, m.n_partitions, err);
-	BF_NEW(a, m.ends, m.n_partitions, err);
-	BF_TRY(bf_kafka_offsets(c, topic, 0, m.n_partitions, BF_KAFKA_END, m.ends, err));
-	BF_TRY(bf_kafka_offsets(c, topic, 0, m.n_partitions, BF_KAFKA_START, m.starts, err));
-	for (int32_t i = 0; i < m.n_partitions; i++)
-		m.starts[i] = m.starts[i] < m.ends[i] ? m.starts[i] : m.ends[i];
-	*out = m;
+	BF_TRY(bf_kafka_moment_ends(c, a, topic, out, err));
+	BF_TRY(bf_kafka_moment_starts(c, topic, out, err));
 	return find_witness(c, topic, out, err);
 }
 
@@ -294,7 +318,7 @@ begin(BfKafkaCursor *k, BfError *err)
 	int64_t found;
 
 	k->next = p->offsets.ranges[0].first;
-	if (p->time_first_ms <= 0)
+	if (p->time_first_ms <= 0 || bf_kafka_window_has(k->client->window, p->partition, k->next))
 		return BF_OK;
 	BF_TRY(search_time(k, &found, err));
 	/* The search did not see what retention took before it. */

@@ -38,12 +38,20 @@ typedef struct BfKafkaMoment
 /* Arrays are in `a`. */
 extern BfStatus bf_kafka_moment(BfKafkaClient *c, BfArena *a, const char *topic, BfKafkaMoment *out,
 								BfError *err) BF_MUST_CHECK;
+/* The same in steps, without a witness. The starts are 0 until they are asked for. */
+extern BfStatus bf_kafka_moment_ends(BfKafkaClient *c, BfArena *a, const char *topic,
+									 BfKafkaMoment *out, BfError *err) BF_MUST_CHECK;
+extern BfStatus bf_kafka_moment_starts(BfKafkaClient *c, const char *topic, BfKafkaMoment *m,
+									   BfError *err) BF_MUST_CHECK;
 /* One of the last records at those offsets of a partition; *out stays where they have none. */
 extern BfStatus bf_kafka_witness(BfKafkaClient *c, const char *topic, int32_t partition,
 								 BfRange offsets, BfKafkaWitness *out, BfError *err) BF_MUST_CHECK;
 /* A hash of the first record of a partition that starts at 0; 0 if it has none. */
 extern BfStatus bf_kafka_origin(BfKafkaClient *c, const char *topic, int32_t partition,
 								uint64_t *hash, BfError *err) BF_MUST_CHECK;
+/* Has the client's window (kafka_window.h) exactly that record? Asks no broker. */
+extern BfStatus bf_kafka_window_shows(BfKafkaClient *c, const char *topic, const BfKafkaWitness *w,
+									  bool *out, BfError *err) BF_MUST_CHECK;
 /* Is it still the same topic? Ends what the client fetches. */
 extern BfStatus bf_kafka_check_witness(BfKafkaClient *c, const char *topic, const BfKafkaWitness *w,
 									   BfError *err) BF_MUST_CHECK;
