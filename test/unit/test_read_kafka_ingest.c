@@ -23,7 +23,7 @@ TEST(exec_kafka_ingest_loss)
 					   .m = {4, (int64_t[]){2, 13, 2, 0}, (int64_t[]){20, 20, 6, 0}}};
 	const char *loss;
 
-	REQUIRE_OK(bf_ingest_continue(&t, &mark, true, &loss, &test_err));
+	REQUIRE_OK(bf_ingest_find_loss(&t, &mark, true, &loss, &test_err));
 	EXPECT_STR(loss, "offsets 10 to 12 of partition 1 are gone, partition 2 was truncated before "
 					 "offset 10, partition 3 was made again, partition 4 is gone");
 	EXPECT(t.m.starts[0] == 10 && t.m.starts[1] == 13 && t.m.starts[2] == 6);

@@ -38,6 +38,7 @@ struct BfValueDecoder
 	int32_t record;		/* of `in`, the last that was begun */
 	bool reported;		/* that record, to the sink */
 	BfiZones zones;
+	BfiSurvey survey;
 	BfBatch batch;
 	uint64_t good[BF_VALIDITY_WORDS];
 };
@@ -370,6 +371,8 @@ decode_row(BfValueDecoder *d, BfError *err)
 		status = d->spec->changes != NULL ? put_change(d, row, &why) : put_columns(d, row, &why);
 	if (status != BF_OK)
 		BF_TRY(bad_row(d, row, &why, err));
+	else if (d->value != NULL && d->value->is_surveyed)
+		BF_TRY(bfi_survey_row(&d->survey, d->value, err));
 	return report_if_bad(d, row, err);
 }
 
@@ -417,6 +420,22 @@ repeat_entries(BfValueDecoder *d)
 	d->batch.timestamp = d->in->timestamp != NULL ? r->timestamps : NULL;
 }
 
+static void
+survey_batch(const BfValueDecoder *d)
+{
+	const BfValueSurvey *to = &d->report.survey;
+
+	for (const BfiMemberColumn *c = d->columns; c < d->columns + d->n_columns; c++)
+	{
+		int32_t row = 0;
+
+		while (row < d->batch.n_rows && !bf_valid(c->vector->validity, row))
+			row++;
+		to->decoded(to->arg, (int32_t) (c->vector - d->vectors), row < d->batch.n_rows);
+	}
+	to->rows(to->arg, d->batch.n_rows);
+}
+
 static BfStatus
 decode_batch(BfValueDecoder *d, BfError *err)
 {
@@ -432,6 +451,8 @@ decode_batch(BfValueDecoder *d, BfError *err)
 	}
 	if (d->repeated != NULL)
 		repeat_entries(d);
+	if (d->report.survey.arg != NULL)
+		survey_batch(d);
 	for (int32_t i = 0; i < d->wanted.n_fields && d->batch.n_rows > 0; i++)
 	{
 		int32_t f = d->wanted.fields[i];
@@ -649,6 +670,12 @@ bf_value_decoder_new(BfArena *a, const BfValueSpec *spec, const BfProjection *wa
 	d->zones.dir = spec->zone_dir;
 	BF_TRY(make_columns(d, asked, err));
 	BF_TRY(project_log(d, asked, below, err));
+	if (report.survey.arg != NULL && d->value != NULL)
+	{
+		d->value->is_surveyed = true;
+		d->value->surveyed_id = BFI_ANY_ID;
+		BF_TRY(bfi_survey_init(a, spec, &d->report.survey, &d->survey, err));
+	}
 	BF_TRY(make_names(d, d->key, err));
 	return make_names(d, d->value, err);
 }

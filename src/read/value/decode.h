@@ -59,6 +59,7 @@ typedef struct BfValueSource
 	/* A name finds only the member that the record has: none inside an envelope, and none by Avro's
 	 * aliases and defaults. */
 	bool is_literal;
+	bool mends_text; /* bytes and escapes that are no text become U+FFFD, and make no bad record */
 } BfValueSource;
 
 typedef struct BfValueMember
@@ -136,12 +137,24 @@ typedef struct BfValueJudge
 	BfStatus (*row)(struct BfValueJudge *judge, BfError *err);
 } BfValueJudge;
 
+/* Is told what the records have and lack, for the warnings of an ingest. */
+typedef struct BfValueSurvey
+{
+	/* A member of a record's row that no column reads. The same name may come again. */
+	BfStatus (*unread)(void *arg, BfView name, BfError *err);
+	/* After each batch, for each member that was decoded: has any row a value? */
+	void (*decoded)(void *arg, int32_t field, bool has_value);
+	void (*rows)(void *arg, int32_t n);
+	void *arg;
+} BfValueSurvey;
+
 /* Where a decoder reports to. */
 typedef struct BfValueReport
 {
 	int64_t *n_bad;		  /* is added to */
 	BfBadRecordSink sink; /* all NULL = none */
 	BfValueJudge *judge;  /* NULL = none */
+	BfValueSurvey survey; /* all NULL = none */
 } BfValueReport;
 
 typedef struct BfValueDecoder BfValueDecoder;

@@ -149,6 +149,8 @@ typedef struct BfiSource
 	int32_t n_writers;
 	BfiJsonWriter *writers; /* the highest id first */
 	BfValueNames *names;	/* the first steps of members; NULL: all are wanted */
+	bool is_surveyed;		/* the first record of each schema gives all members anyway */
+	int64_t surveyed_id;
 	BfBuffer *json;
 	BfiDocument document;
 	BfiDocument fallback;		/* the Avro default, or the JSON in a string, that is being read */
@@ -261,6 +263,29 @@ bfi_path_find(BfiSource *s, const BfiPath *path, BfiPlace *out, BfError *err) BF
 /* One member of an object. `object` stays valid. */
 extern BfStatus bfi_member_find(BfiSource *s, BfiPlace object, const char *name, BfiPlace *out,
 								BfError *err) BF_MUST_CHECK;
+
+/* ---- mend.c ---- */
+
+/* Makes *text valid, with a copy in `a` if it is not. In JSON that concerns escapes too. */
+extern BfStatus bfi_mend_text(BfArena *a, bool is_json, BfView *text, BfError *err) BF_MUST_CHECK;
+
+/* ---- survey.c ---- */
+
+#define BFI_SURVEY_SHAPES 32
+
+typedef struct BfiSurvey
+{
+	const BfValueSurvey *to; /* borrowed */
+	BfiPath *paths;			 /* of all columns that read the value */
+	int32_t n_paths;
+	bool reads_all; /* a column has the whole value */
+	uint64_t shapes[BFI_SURVEY_SHAPES];
+} BfiSurvey;
+
+extern BfStatus bfi_survey_init(BfArena *a, const BfValueSpec *spec, const BfValueSurvey *to,
+								BfiSurvey *s, BfError *err) BF_MUST_CHECK;
+/* Reports the unread members of the source's row. */
+extern BfStatus bfi_survey_row(BfiSurvey *s, const BfiSource *value, BfError *err) BF_MUST_CHECK;
 
 /* ---- logical.c ---- */
 

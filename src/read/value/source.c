@@ -147,23 +147,6 @@ of_one_record(BfStatus status, BfError *err)
 	return status;
 }
 
-static BfStatus
-as_json(BfiSource *s, BfView *value, BfError *err)
-{
-	const BfValueSchema *schema;
-	BfValueJson out = {s->json, s->document.types};
-
-	BF_TRY(writer_schema(s, &schema, err));
-	BF_DATA(err, schema != NULL, -1, "schema %lld is not known", (long long) s->id);
-	s->json->len = 0;
-	BF_TRY(
-		of_one_record(bf_value_schema_json(schema, s->of_record, s->names, *value, out, err), err));
-	value->len = (uint32_t) s->json->len;
-	BF_TRY_PTR(s->of_batch, value->ptr, bf_arena_memdup(s->of_batch, s->json->data, value->len),
-			   err);
-	return BF_OK;
-}
-
 /* Are all eight bytes from 1 to 127? */
 static bool
 is_ascii_word(const uint8_t *p)
@@ -185,6 +168,40 @@ is_utf8(BfView text)
 		else
 			n = text.ptr[i] < 0x80 ? text.ptr[i] != 0 : bf_utf8_length(text.ptr + i, text.len - i);
 	return n > 0;
+}
+
+/* A member that nobody reads must not make the record a bad one, so a failure is ignored. */
+static bool
+gives_all_members(BfiSource *s, const BfValueSchema *schema, BfView value, BfValueJson out)
+{
+	BfError ignored;
+
+	if (!s->is_surveyed || s->names == NULL || s->id == s->surveyed_id)
+		return false;
+	s->surveyed_id = s->id;
+	s->json->len = 0;
+	return bf_value_schema_json(schema, s->of_record, NULL, value, out, &ignored) == BF_OK &&
+		   is_utf8((BfView){s->json->data, (uint32_t) s->json->len});
+}
+
+static BfStatus
+as_json(BfiSource *s, BfView *value, BfError *err)
+{
+	const BfValueSchema *schema;
+	BfValueJson out = {s->json, s->document.types};
+
+	BF_TRY(writer_schema(s, &schema, err));
+	BF_DATA(err, schema != NULL, -1, "schema %lld is not known", (long long) s->id);
+	if (!gives_all_members(s, schema, *value, out))
+	{
+		s->json->len = s->document.types->len = 0;
+		BF_TRY(of_one_record(bf_value_schema_json(schema, s->of_record, s->names, *value, out, err),
+							 err));
+	}
+	value->len = (uint32_t) s->json->len;
+	BF_TRY_PTR(s->of_batch, value->ptr, bf_arena_memdup(s->of_batch, s->json->data, value->len),
+			   err);
+	return BF_OK;
 }
 
 static BfStatus
@@ -301,6 +318,8 @@ open_record(BfiSource *s, BfView value, bool *has_row, BfError *err)
 		return bfi_source_take_integer(s, value, err);
 	if (bf_values_have_schemas(format))
 		BF_TRY(as_json(s, &value, err));
+	if (s->spec->mends_text)
+		BF_TRY(bfi_mend_text(s->of_batch, format != BF_VALUES_TEXT, &value, err));
 	BF_DATA(err, is_utf8(value), -1, "the %s has bytes that are no text in UTF-8", s->word);
 	s->text = value;
 	if (s->rows != BF_VALUE_ROWS_LINES)

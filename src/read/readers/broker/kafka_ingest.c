@@ -70,7 +70,9 @@ is_gone(BfIngestTopic *t, const BfKafkaWitness *w, bool *out, BfError *err)
 	if (status != BF_ERR_CONFLICT)
 		return status;
 	bf_error_clear(err);
-	return t->reconnect(t, err);
+	BF_TRY(t->reconnect(t, err));
+	bf_kafka_use_window(t->client, t->window);
+	return BF_OK;
 }
 
 static BfStatus
@@ -115,21 +117,100 @@ start_at_mark(BfIngestTopic *t, const BfIngestOffsets *mark, int32_t p, bool ask
 	return BF_OK;
 }
 
-BfStatus
-bf_ingest_continue(BfIngestTopic *t, const BfIngestOffsets *mark, bool thorough, const char **loss,
-				   BfError *err)
+/* The first offset that shows whether a partition continues, and the last that is needed of it. */
+static BfRange
+needed_of(const BfIngestTopic *t, const BfIngestOffsets *mark, int32_t p, BfIngestAsk ask)
 {
-	bool ask = true;
+	const int64_t first = mark->n > 0 ? marked_offset(mark, p) : t->m.starts[p];
+	const BfKafkaWitness probe = known_of(mark, p).last;
+	const bool waits = t->m.ends[p] > first;
+
+	if (waits && ask.reads)
+		return (BfRange){probe.partition >= 0 ? probe.offset : first, t->m.ends[p] - 1};
+	if (probe.partition >= 0 && (waits || (ask.thorough && t->m.ends[p] == first)))
+		return (BfRange){probe.offset, probe.offset};
+	return (BfRange){0, -1};
+}
+
+static BfStatus
+fill_window(BfIngestTopic *t, const BfIngestOffsets *mark, BfIngestAsk ask, BfError *err)
+{
+	int64_t offsets = 0;
+	BfRange *wanted;
+
+	BF_NEW(t->arena, wanted, t->m.n_partitions, err);
+	for (int32_t p = 0; p < t->m.n_partitions; p++)
+	{
+		wanted[p] = needed_of(t, mark, p, ask);
+		offsets += BF_MIN(wanted[p].last + 1 - wanted[p].first, INT32_MAX);
+	}
+	if (ask.reads && offsets > BF_KAFKA_WINDOW_OFFSETS)
+		return fill_window(t, mark, (BfIngestAsk){.thorough = ask.thorough}, err);
+	if (offsets > 0)
+		BF_TRY(bf_kafka_window_fill(t->client, t->arena, t->name, wanted, t->m.n_partitions,
+									&t->window, err));
+	bf_kafka_use_window(t->client, t->window);
+	return BF_OK;
+}
+
+/* Does the window alone show that all partitions continue from the mark? */
+static BfStatus
+plainly_continues(BfIngestTopic *t, const BfIngestOffsets *mark, bool thorough, bool *out,
+				  BfError *err)
+{
+	*out = t->m.n_partitions >= mark->n;
+	for (int32_t p = 0; p < t->m.n_partitions && *out; p++)
+	{
+		const int64_t first = marked_offset(mark, p);
+		const BfKafkaWitness probe = known_of(mark, p).last;
+
+		if (t->m.ends[p] == first && (!thorough || probe.partition < 0))
+			continue;
+		if (t->m.ends[p] >= first && probe.partition >= 0)
+			BF_TRY(bf_kafka_window_shows(t->client, t->name, &probe, out, err));
+		else
+			*out = bf_kafka_window_has(t->window, p, first);
+	}
+	return BF_OK;
+}
+
+BfStatus
+bf_ingest_find_loss(BfIngestTopic *t, const BfIngestOffsets *mark, bool thorough, const char **loss,
+					BfError *err)
+{
 	BfBuffer *lost;
 
 	*loss = NULL;
 	BF_TRY(bf_buffer_new(t->arena, INT32_MAX, &lost, err));
-	for (int32_t p = 0; mark->n > 0 && p < BF_MAX(mark->n, t->m.n_partitions); p++)
+	for (int32_t p = 0; p < BF_MAX(mark->n, t->m.n_partitions); p++)
 	{
-		BF_TRY(start_at_mark(t, mark, p, ask, lost, err));
-		ask &= thorough || known_of(mark, p).last.partition < 0;
+		const bool waits = p < t->m.n_partitions && t->m.ends[p] > marked_offset(mark, p);
+
+		BF_TRY(start_at_mark(t, mark, p, thorough || waits, lost, err));
 	}
 	return lost->len > 0 ? bf_text_end(lost, loss, err) : BF_OK;
+}
+
+BfStatus
+bf_ingest_continue(BfIngestTopic *t, const BfIngestOffsets *mark, BfIngestAsk ask,
+				   const char **loss, BfError *err)
+{
+	bool continues;
+
+	*loss = NULL;
+	if (mark->n == 0)
+	{
+		BF_TRY(bf_kafka_moment_starts(t->client, t->name, &t->m, err));
+		return fill_window(t, mark, ask, err);
+	}
+	BF_TRY(fill_window(t, mark, ask, err));
+	BF_TRY(plainly_continues(t, mark, ask.thorough, &continues, err));
+	for (int32_t p = 0; p < t->m.n_partitions; p++)
+		t->m.starts[p] = marked_offset(mark, p);
+	if (continues)
+		return BF_OK;
+	BF_TRY(bf_kafka_moment_starts(t->client, t->name, &t->m, err));
+	return bf_ingest_find_loss(t, mark, ask.thorough, loss, err);
 }
 
 BfStatus

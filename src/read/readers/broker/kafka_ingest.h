@@ -11,6 +11,7 @@
 
 #include "read/value/ingest_offsets.h"
 #include "net/kafka_topic.h"
+#include "net/kafka_window.h"
 
 /* A topic's offsets at one moment, and a client to query its brokers. */
 typedef struct BfIngestTopic
@@ -21,6 +22,7 @@ typedef struct BfIngestTopic
 	/* Replaces the client, which is unusable after it has found that an ingested record changed. */
 	BfStatus (*reconnect)(struct BfIngestTopic *t, BfError *err);
 	BfKafkaMoment m;
+	const BfKafkaWindow *window; /* in `arena`, and used by the client; may be NULL */
 } BfIngestTopic;
 
 /*
@@ -28,13 +30,23 @@ typedef struct BfIngestTopic
  * detect a truncated or recreated topic. Its `partition` is -1 if there is none.
  */
 extern BfKafkaWitness bf_ingest_probe_record(const BfIngestOffsets *mark, int32_t partition);
+
+typedef struct BfIngestAsk
+{
+	bool thorough; /* partitions in which nothing waits are checked too */
+	bool reads;	   /* the records that wait will be read, so a few go into the window */
+} BfIngestAsk;
+
 /*
- * Moves the start offsets in t->m to where ingesting resumes. *loss describes lost records, or is
- * NULL. With `thorough`, every partition is checked for still having its probe record (one of the
- * last ingested); otherwise only the first that has one.
+ * Sets the start offsets in t->m, of which only the ends are known, to where ingesting resumes.
+ * *loss describes lost records, or is NULL. A partition in which records wait must still have its
+ * probe record. If nothing waits, and nothing else is asked, no broker is contacted.
  */
-extern BfStatus bf_ingest_continue(BfIngestTopic *t, const BfIngestOffsets *mark, bool thorough,
+extern BfStatus bf_ingest_continue(BfIngestTopic *t, const BfIngestOffsets *mark, BfIngestAsk ask,
 								   const char **loss, BfError *err) BF_MUST_CHECK;
+/* The part of that which compares a mark with the log's own start offsets, which t->m has. */
+extern BfStatus bf_ingest_find_loss(BfIngestTopic *t, const BfIngestOffsets *mark, bool thorough,
+									const char **loss, BfError *err) BF_MUST_CHECK;
 /*
  * Returns the text of the probe record (a recent record's offset and hash) to store for a partition
  * once t->m is ingested. It is taken before the records are read, so that the next ingest detects
