@@ -126,11 +126,6 @@ ALTER TABLE bifang.schema_mirror_table ADD former_names text[], ADD acknowledged
 	ADD rests_until timestamptz, ADD checked_shape bigint, ADD checked_snapshot bigint, ADD checked_sequence bigint,
 	ADD differs boolean, ADD probation integer, ADD missing_columns text[];
 
-CREATE FUNCTION bifang.acknowledge_mirror("table" regclass) RETURNS integer
-	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_acknowledge_mirror';
-COMMENT ON FUNCTION bifang.acknowledge_mirror(regclass) IS
-	'Accepts the present causes of a mirror''s alerts differs and stale, so that bifang.lag shows only new ones. Returns their number.';
-
 CREATE OR REPLACE VIEW bifang.mirrors WITH (security_barrier) AS
 SELECT m.target AS foreign_table, CASE WHEN m.is_local THEN m.source END AS source, m.slot_name, m.applied_lsn, m.applied_at,
 	CASE WHEN NOT m.is_local THEN coalesce(m.slot_status, 'missing')
@@ -466,6 +461,98 @@ CREATE EVENT TRIGGER bifang_on_comment ON ddl_command_end WHEN TAG IN ('COMMENT'
 COMMENT ON EVENT TRIGGER bifang_on_comment IS 'Gives lake tables the comments of their foreign tables.';
 ALTER EVENT TRIGGER bifang_on_comment ENABLE ALWAYS;
 
+-- Feeds -------------------------------------------------------------------------------------------
+
+CREATE TABLE bifang.feed_state (
+	table_id bigint NOT NULL,
+	topic text NOT NULL,
+	offsets text,
+	is_behind boolean NOT NULL,
+	held integer[],
+	filled text[],
+	unread text[],
+	rows bigint NOT NULL,
+	verified_at timestamptz,
+	verified_offsets text,
+	verified_rows bigint NOT NULL,
+	difference text,
+	PRIMARY KEY (table_id, topic)
+) USING heap;
+COMMENT ON TABLE bifang.feed_state IS 'How far each lake table has ingested each of its topics.';
+SELECT pg_catalog.pg_extension_config_dump('bifang.feed_state', '');
+
+CREATE TABLE bifang.feed_statement (
+	topic regclass PRIMARY KEY,
+	target regclass NOT NULL,
+	author regrole NOT NULL,
+	statement text NOT NULL,
+	settings text[] NOT NULL
+) USING heap;
+CREATE INDEX feed_statement_target_idx ON bifang.feed_statement (target);
+COMMENT ON TABLE bifang.feed_statement IS 'The statements by which topics feed lake tables.';
+SELECT pg_catalog.pg_extension_config_dump('bifang.feed_statement', '');
+REVOKE ALL ON bifang.feed_state, bifang.feed_statement FROM PUBLIC;
+CREATE OR REPLACE TRIGGER guard_restore BEFORE INSERT ON bifang.feed_state FOR EACH STATEMENT EXECUTE FUNCTION bifang.guard_restore();
+CREATE OR REPLACE TRIGGER guard_restore BEFORE INSERT ON bifang.feed_statement FOR EACH STATEMENT EXECUTE FUNCTION bifang.guard_restore();
+
+CREATE OR REPLACE VIEW bifang.bad_records WITH (security_barrier) AS
+SELECT t.foreign_table, b.topic, b.partition, b."offset", b.key, b.value, b.reason, b.skipped, b.ingested_at
+FROM bifang.bad_record b
+JOIN (
+	SELECT DISTINCT ON (f.table_id) f.table_id, f.foreign_table
+	FROM bifang.tables f
+	JOIN pg_catalog.pg_class c ON c.oid = f.foreign_table
+	WHERE pg_catalog.pg_has_role(c.relowner, 'USAGE')
+		AND (EXISTS (SELECT FROM pg_catalog.pg_inherits i WHERE i.inhparent = c.oid) OR c.oid IN (SELECT target FROM bifang.feed_statement))
+	ORDER BY f.table_id, f.foreign_table
+) t ON t.table_id = b.table_id;
+
+COMMENT ON FUNCTION bifang.is_current("any") IS
+	'The filter that hid replaced rows in the plans of fed tables up to release 0.5. It cannot be called directly.';
+
+CREATE FUNCTION bifang.acknowledge("table" regclass) RETURNS integer
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_acknowledge';
+COMMENT ON FUNCTION bifang.acknowledge(regclass) IS
+	'Accepts the present causes of the alerts differs and stale of a mirror or a fed table, so that bifang.lag shows only new ones. Returns their number.';
+
+CREATE FUNCTION bifang.create_feed(topic regclass, statement text) RETURNS void
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_create_feed';
+COMMENT ON FUNCTION bifang.create_feed(regclass, text) IS
+	'Makes an INSERT ... SELECT from a topic''s foreign table into a lake table run once for each record of the topic. It replaces the statement that the topic''s table had.';
+
+CREATE FUNCTION bifang.drop_feed(topic regclass) RETURNS void
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_drop_feed';
+COMMENT ON FUNCTION bifang.drop_feed(regclass) IS
+	'Removes the statement that bifang.create_feed() gave a topic''s foreign table. The rows and the offsets stay.';
+
+CREATE VIEW bifang.feeds WITH (security_barrier) AS
+SELECT f.foreign_table, f.feed, o.option_value AS topic, f.statement, f.author,
+	ARRAY(SELECT pg_catalog.split_part(word, '/', 1)::bigint FROM pg_catalog.string_to_table(s.offsets, ' ') word WHERE word LIKE '%/%') AS offsets,
+	coalesce(s.held, '{}') AS held_partitions,
+	CASE WHEN s.difference IS NULL THEN s.verified_at END AS verified_at
+FROM (
+	SELECT i.inhparent::regclass AS foreign_table, i.inhrelid::regclass AS feed, NULL::text AS statement, NULL::regrole AS author
+	FROM pg_catalog.pg_inherits i JOIN pg_catalog.pg_foreign_table t ON t.ftrelid = i.inhrelid
+	WHERE EXISTS (SELECT FROM pg_catalog.pg_options_to_table(t.ftoptions) WHERE CASE WHEN option_name = 'feeds_parent' THEN option_value::boolean END)
+	UNION ALL
+	SELECT target, topic, CASE WHEN pg_catalog.pg_has_role(author, 'USAGE') THEN statement ELSE '(hidden)' END, author FROM bifang.feed_statement
+) f
+JOIN pg_catalog.pg_foreign_table t ON t.ftrelid = f.feed
+JOIN pg_catalog.pg_options_to_table(t.ftoptions) o ON o.option_name = 'topic'
+JOIN bifang.bound_table b ON b.relid = f.foreign_table
+LEFT JOIN bifang.feed_state s ON s.table_id = b.table_id AND s.topic = o.option_value
+WHERE pg_catalog.has_table_privilege(f.foreign_table, 'SELECT') OR pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE');
+COMMENT ON VIEW bifang.feeds IS 'The topics that feed lake tables, and how far they are ingested.';
+COMMENT ON COLUMN bifang.feeds.foreign_table IS 'The table that gets the rows.';
+COMMENT ON COLUMN bifang.feeds.feed IS 'The topic''s foreign table, and the topic.';
+COMMENT ON COLUMN bifang.feeds.topic IS 'The topic''s foreign table, and the topic.';
+COMMENT ON COLUMN bifang.feeds.statement IS 'The statement of bifang.create_feed(), and the role that it belongs to. NULL for a feed that inherits.';
+COMMENT ON COLUMN bifang.feeds.author IS 'The statement of bifang.create_feed(), and the role that it belongs to. NULL for a feed that inherits.';
+COMMENT ON COLUMN bifang.feeds.offsets IS 'The first offset that is not ingested, for each partition from 0 on.';
+COMMENT ON COLUMN bifang.feeds.held_partitions IS 'The partitions that wait before a bad record.';
+COMMENT ON COLUMN bifang.feeds.verified_at IS 'When the worker last compared the table with the topic, if it found no difference; see the option verify_interval.';
+GRANT SELECT ON bifang.feeds TO PUBLIC;
+
 -- Dumps and restores; this follows all tables that are dumped -------------------------------------
 
 CREATE OR REPLACE TRIGGER guard_restore BEFORE INSERT ON bifang.archived_snapshot FOR EACH STATEMENT EXECUTE FUNCTION bifang.guard_restore();
@@ -503,7 +590,7 @@ BEGIN
 		EXECUTE pg_catalog.format('CREATE TRIGGER merge_row BEFORE INSERT ON bifang.%1$I FOR EACH ROW EXECUTE FUNCTION bifang.merge_restore();
 			ALTER TABLE bifang.%1$I ENABLE ALWAYS TRIGGER merge_row', part);
 	END LOOP;
-	FOREACH part IN ARRAY '{iceberg_tables,ledger,change,append,tail,tail_keys,row_mark,deleted,primary_key,table_alias,bad_record,job,catalog_intent,archived_snapshot,consumer,created_table,suspect_commit}'::text[] LOOP
+	FOREACH part IN ARRAY '{iceberg_tables,ledger,change,append,tail,tail_keys,row_mark,deleted,primary_key,table_alias,bad_record,feed_state,job,catalog_intent,archived_snapshot,consumer,created_table,suspect_commit}'::text[] LOOP
 		EXECUTE pg_catalog.format('CREATE TRIGGER merge_rows AFTER INSERT ON bifang.%1$I FOR EACH STATEMENT EXECUTE FUNCTION bifang.merge_restore();
 			ALTER TABLE bifang.%1$I ENABLE ALWAYS TRIGGER merge_rows, ENABLE ALWAYS TRIGGER guard_restore', part);
 	END LOOP;

@@ -634,6 +634,38 @@ CREATE INDEX warning_table_idx ON bifang.warning (table_id);
 COMMENT ON TABLE bifang.warning IS 'The warnings of ingests, which the view bifang.lag shows.';
 REVOKE ALL ON bifang.warning FROM PUBLIC;
 
+-- Feeds -------------------------------------------------------------------------------------------
+
+CREATE TABLE bifang.feed_state (
+	table_id bigint NOT NULL,
+	topic text NOT NULL,
+	offsets text,
+	is_behind boolean NOT NULL,
+	held integer[],
+	filled text[],
+	unread text[],
+	rows bigint NOT NULL,
+	verified_at timestamptz,
+	verified_offsets text,
+	verified_rows bigint NOT NULL,
+	difference text,
+	PRIMARY KEY (table_id, topic)
+) USING heap;
+COMMENT ON TABLE bifang.feed_state IS 'How far each lake table has ingested each of its topics.';
+SELECT pg_catalog.pg_extension_config_dump('bifang.feed_state', '');
+
+CREATE TABLE bifang.feed_statement (
+	topic regclass PRIMARY KEY,
+	target regclass NOT NULL,
+	author regrole NOT NULL,
+	statement text NOT NULL,
+	settings text[] NOT NULL
+) USING heap;
+CREATE INDEX feed_statement_target_idx ON bifang.feed_statement (target);
+COMMENT ON TABLE bifang.feed_statement IS 'The statements by which topics feed lake tables.';
+SELECT pg_catalog.pg_extension_config_dump('bifang.feed_statement', '');
+REVOKE ALL ON bifang.feed_state, bifang.feed_statement FROM PUBLIC;
+
 -- The release of a dump ---------------------------------------------------------------------------
 
 CREATE TABLE bifang.release (version text NOT NULL) USING heap;
@@ -881,11 +913,6 @@ CREATE FUNCTION bifang.verify_mirror("table" regclass, OUT key text, OUT differe
 COMMENT ON FUNCTION bifang.verify_mirror(regclass) IS
 	'Compares a mirror with its source at one moment, and returns the keys whose rows are missing, extra or different.';
 
-CREATE FUNCTION bifang.acknowledge_mirror("table" regclass) RETURNS integer
-	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_acknowledge_mirror';
-COMMENT ON FUNCTION bifang.acknowledge_mirror(regclass) IS
-	'Accepts the present causes of a mirror''s alerts differs and stale, so that bifang.lag shows only new ones. Returns their number.';
-
 CREATE FUNCTION bifang.on_mirror_command() RETURNS event_trigger
 	LANGUAGE C AS 'MODULE_PATHNAME', 'bifang_on_mirror_command';
 COMMENT ON FUNCTION bifang.on_mirror_command() IS 'Frees mirrors of the types, schemas and servers that a command changes or drops.';
@@ -901,7 +928,7 @@ ALTER EVENT TRIGGER bifang_mirror_command ENABLE ALWAYS;
 CREATE FUNCTION bifang.is_current(VARIADIC "any") RETURNS boolean
 	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_is_current';
 COMMENT ON FUNCTION bifang.is_current("any") IS
-	'The filter in query plans that hides the rows which newer records of a topic replace or delete. It cannot be called directly.';
+	'The filter that hid replaced rows in the plans of fed tables up to release 0.5. It cannot be called directly.';
 
 -- What tools see ----------------------------------------------------------------------------------
 
@@ -1077,8 +1104,8 @@ JOIN (
 	SELECT DISTINCT ON (f.table_id) f.table_id, f.foreign_table
 	FROM bifang.tables f
 	JOIN pg_catalog.pg_class c ON c.oid = f.foreign_table
-	JOIN pg_catalog.pg_inherits i ON i.inhparent = c.oid
 	WHERE pg_catalog.pg_has_role(c.relowner, 'USAGE')
+		AND (EXISTS (SELECT FROM pg_catalog.pg_inherits i WHERE i.inhparent = c.oid) OR c.oid IN (SELECT target FROM bifang.feed_statement))
 	ORDER BY f.table_id, f.foreign_table
 ) t ON t.table_id = b.table_id;
 COMMENT ON VIEW bifang.bad_records IS
@@ -1378,6 +1405,21 @@ CREATE FUNCTION bifang.seek_feed(feed regclass, "offset" bigint DEFAULT NULL, at
 	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_seek_feed';
 COMMENT ON FUNCTION bifang.seek_feed(regclass, bigint, timestamptz, integer) IS
 	'Moves the ingest offsets of a topic that feeds a lake table to an offset or a time, in one partition or in all.';
+
+CREATE FUNCTION bifang.acknowledge("table" regclass) RETURNS integer
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_acknowledge';
+COMMENT ON FUNCTION bifang.acknowledge(regclass) IS
+	'Accepts the present causes of the alerts differs and stale of a mirror or a fed table, so that bifang.lag shows only new ones. Returns their number.';
+
+CREATE FUNCTION bifang.create_feed(topic regclass, statement text) RETURNS void
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_create_feed';
+COMMENT ON FUNCTION bifang.create_feed(regclass, text) IS
+	'Makes an INSERT ... SELECT from a topic''s foreign table into a lake table run once for each record of the topic. It replaces the statement that the topic''s table had.';
+
+CREATE FUNCTION bifang.drop_feed(topic regclass) RETURNS void
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_drop_feed';
+COMMENT ON FUNCTION bifang.drop_feed(regclass) IS
+	'Removes the statement that bifang.create_feed() gave a topic''s foreign table. The rows and the offsets stay.';
 
 CREATE FUNCTION bifang.forget_bad_records("table" regclass, before timestamptz DEFAULT 'infinity') RETURNS bigint
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_forget_bad_records';
@@ -2005,6 +2047,34 @@ CREATE FUNCTION bifang.lag_danger("table" regclass, OUT message text, OUT hint t
 COMMENT ON FUNCTION bifang.lag_danger(regclass) IS
 	'Returns a row if an engine''s rows violate a constraint, if a mirror has an alert, or if the table lies in the data directory of a cluster with a standby or a WAL archive. The view bifang.lag uses it.';
 
+CREATE VIEW bifang.feeds WITH (security_barrier) AS
+SELECT f.foreign_table, f.feed, o.option_value AS topic, f.statement, f.author,
+	ARRAY(SELECT pg_catalog.split_part(word, '/', 1)::bigint FROM pg_catalog.string_to_table(s.offsets, ' ') word WHERE word LIKE '%/%') AS offsets,
+	coalesce(s.held, '{}') AS held_partitions,
+	CASE WHEN s.difference IS NULL THEN s.verified_at END AS verified_at
+FROM (
+	SELECT i.inhparent::regclass AS foreign_table, i.inhrelid::regclass AS feed, NULL::text AS statement, NULL::regrole AS author
+	FROM pg_catalog.pg_inherits i JOIN pg_catalog.pg_foreign_table t ON t.ftrelid = i.inhrelid
+	WHERE EXISTS (SELECT FROM pg_catalog.pg_options_to_table(t.ftoptions) WHERE CASE WHEN option_name = 'feeds_parent' THEN option_value::boolean END)
+	UNION ALL
+	SELECT target, topic, CASE WHEN pg_catalog.pg_has_role(author, 'USAGE') THEN statement ELSE '(hidden)' END, author FROM bifang.feed_statement
+) f
+JOIN pg_catalog.pg_foreign_table t ON t.ftrelid = f.feed
+JOIN pg_catalog.pg_options_to_table(t.ftoptions) o ON o.option_name = 'topic'
+JOIN bifang.bound_table b ON b.relid = f.foreign_table
+LEFT JOIN bifang.feed_state s ON s.table_id = b.table_id AND s.topic = o.option_value
+WHERE pg_catalog.has_table_privilege(f.foreign_table, 'SELECT') OR pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE');
+COMMENT ON VIEW bifang.feeds IS 'The topics that feed lake tables, and how far they are ingested.';
+COMMENT ON COLUMN bifang.feeds.foreign_table IS 'The table that gets the rows.';
+COMMENT ON COLUMN bifang.feeds.feed IS 'The topic''s foreign table, and the topic.';
+COMMENT ON COLUMN bifang.feeds.topic IS 'The topic''s foreign table, and the topic.';
+COMMENT ON COLUMN bifang.feeds.statement IS 'The statement of bifang.create_feed(), and the role that it belongs to. NULL for a feed that inherits.';
+COMMENT ON COLUMN bifang.feeds.author IS 'The statement of bifang.create_feed(), and the role that it belongs to. NULL for a feed that inherits.';
+COMMENT ON COLUMN bifang.feeds.offsets IS 'The first offset that is not ingested, for each partition from 0 on.';
+COMMENT ON COLUMN bifang.feeds.held_partitions IS 'The partitions that wait before a bad record.';
+COMMENT ON COLUMN bifang.feeds.verified_at IS 'When the worker last compared the table with the topic, if it found no difference; see the option verify_interval.';
+GRANT SELECT ON bifang.feeds TO PUBLIC;
+
 CREATE VIEW bifang.lag WITH (security_barrier) AS
 SELECT t.namespace,
 	t.table_name,
@@ -2234,7 +2304,7 @@ BEGIN
 		EXECUTE pg_catalog.format('CREATE TRIGGER merge_row BEFORE INSERT ON bifang.%1$I FOR EACH ROW EXECUTE FUNCTION bifang.merge_restore();
 			ALTER TABLE bifang.%1$I ENABLE ALWAYS TRIGGER merge_row', part);
 	END LOOP;
-	FOREACH part IN ARRAY '{iceberg_tables,ledger,change,append,tail,tail_keys,row_mark,deleted,primary_key,table_alias,bad_record,job,catalog_intent,archived_snapshot,consumer,created_table,suspect_commit}'::text[] LOOP
+	FOREACH part IN ARRAY '{iceberg_tables,ledger,change,append,tail,tail_keys,row_mark,deleted,primary_key,table_alias,bad_record,feed_state,job,catalog_intent,archived_snapshot,consumer,created_table,suspect_commit}'::text[] LOOP
 		EXECUTE pg_catalog.format('CREATE TRIGGER merge_rows AFTER INSERT ON bifang.%1$I FOR EACH STATEMENT EXECUTE FUNCTION bifang.merge_restore();
 			ALTER TABLE bifang.%1$I ENABLE ALWAYS TRIGGER merge_rows, ENABLE ALWAYS TRIGGER guard_restore', part);
 	END LOOP;

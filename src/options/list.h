@@ -211,7 +211,7 @@
 	  "only the records that are not ingested yet.")                                               \
 	X(feed_paused, "feed_paused", BOOL, ON_TABLE, \
 	  VALUE("false"), ANYONE, CLUSTERS, \
-	  "The topic is not ingested. Queries still show its records.")                                \
+	  "The topic is not ingested. If the feed inherits, queries still show its records.")          \
 	X(consumer_group, "consumer_group", TEXT, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, CLUSTERS, \
 	  "A consumer group to which a feed reports its offsets, for monitors of lag.")                \
@@ -329,7 +329,7 @@
 	  "The date or timestamp column by which retention measures a row's age.")                     \
 	X(ingest_age, "ingest_age", SECONDS, ON_SERVER | ON_TABLE, \
 	  TOLD("setting bifang.worker_ingest_age"), ANYONE, LAKES, \
-	  "Seconds between two ingestions of the topics that feed the table.")                         \
+	  "The least number of seconds between two ingestions of the topics that feed the table.")     \
 	X(verify_interval, "verify_interval", SECONDS, ON_SERVER | ON_TABLE, \
 	  NO_DEFAULT, ANYONE, LAKES, \
 	  "Seconds between two comparisons of a mirror with its source, or of a fed table with its "   \

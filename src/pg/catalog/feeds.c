@@ -13,6 +13,7 @@
 #include "pg/catalog/point.h"
 #include "pg/catalog/position.h"
 #include "pg/catalog/rows/mapper.h"
+#include "pg/catalog/work/feed_statements.h"
 #include "pg/server/cache.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
@@ -57,6 +58,43 @@ bifang_feeds_of(Oid relid, bool wait)
 	return feeds;
 }
 
+List *
+bifang_all_feeds_of(Oid relid, bool wait)
+{
+	List *feeds = bifang_feeds_of(relid, wait);
+
+	bifang_foreach (const BifangFeedStatement, s, bifang_feed_statements_into(relid))
+	{
+		BifangOptions *o;
+
+		if (wait)
+			LockRelationOid(s->topic, AccessShareLock);
+		o = wait || ConditionalLockRelationOid(s->topic, AccessShareLock) ? options_of(s->topic)
+																		  : NULL;
+		if (o != NULL && o->format->cluster && !o->feeds_parent)
+			feeds = lappend(feeds, o);
+	}
+	return feeds;
+}
+
+static void
+check_topic(const BifangOptions *feed, Oid target, const List *others)
+{
+	bifang_foreach (const BifangOptions, other, others)
+		if (other->relid != feed->relid && strcmp(other->topic, feed->topic) == 0)
+			ereport(ERROR, (errcode(ERRCODE_DUPLICATE_OBJECT),
+							errmsg("\"%s\" and \"%s\" both feed \"%s\" from a topic called \"%s\"",
+								   get_rel_name(feed->relid), get_rel_name(other->relid),
+								   get_rel_name(target), feed->topic),
+							errhint("Drop one of them.")));
+}
+
+void
+bifang_feeds_check_topic(const BifangOptions *feed, Oid target)
+{
+	check_topic(feed, target, bifang_all_feeds_of(target, true));
+}
+
 void
 bifang_feeds_check_parent(Oid relid)
 {
@@ -99,7 +137,7 @@ check_columns(Oid relid)
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("\"%s\" has a generated column, which records of a topic lack",
 							   RelationGetRelationName(rel)),
-						errhint("Compute it in a view.")));
+						errhint("Feed the table by a statement, with bifang.create_feed().")));
 	table_close(rel, NoLock);
 }
 
@@ -130,27 +168,58 @@ bifang_feed_parent(const BifangOptions *feed)
 								"a lake table of this database's catalog.")));
 	bifang_feeds_check_parent(relid);
 	check_columns(relid);
-	bifang_foreach (const BifangOptions, other, bifang_feeds_of(relid, true))
-		if (other->relid != feed->relid && strcmp(other->topic, feed->topic) == 0)
-			ereport(ERROR, (errcode(ERRCODE_DUPLICATE_OBJECT),
-							errmsg("\"%s\" and \"%s\" both feed \"%s\" from a topic called \"%s\"",
-								   get_rel_name(feed->relid), get_rel_name(other->relid),
-								   get_rel_name(relid), feed->topic),
-							errhint("Drop one of them.")));
+	check_topic(feed, relid, bifang_feeds_of(relid, true));
 	return parent;
+}
+
+bool
+bifang_may_be_feed(Oid relid)
+{
+	return (has_superclass(relid) && !get_rel_relispartition(relid)) ||
+		   bifang_feed_statement(relid) != NULL;
+}
+
+Oid
+bifang_feed_target_oid(const BifangOptions *feed)
+{
+	const BifangFeedStatement *s;
+
+	if (!feed->format->cluster)
+		return InvalidOid;
+	if (feed->feeds_parent)
+		return only_parent(feed->relid);
+	s = bifang_feed_statement(feed->relid);
+	return s != NULL ? s->target : InvalidOid;
+}
+
+BifangOptions *
+bifang_feed_target(const BifangOptions *feed)
+{
+	Oid relid;
+
+	if (feed->feeds_parent)
+		return bifang_feed_parent(feed);
+	relid = bifang_feed_target_oid(feed);
+	if (OidIsValid(relid))
+		LockRelationOid(relid, AccessShareLock);
+	return options_of(relid);
 }
 
 bool
 bifang_feed_mark(const BifangOptions *feed, Snapshot snap, BifangFeedMark *out)
 {
-	BifangOptions *parent =
-		memcpy(palloc(sizeof *parent), bifang_feed_parent(feed), sizeof *parent);
+	BifangOptions *parent = bifang_feed_target(feed);
+	BifangFeedState state;
 	BifangPoint point;
 
+	if (parent == NULL)
+		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
+						errmsg("\"%s\" is no longer a feed", get_rel_name(feed->relid))));
 	parent->local_only = true;
-	Assert(feed->feeds_parent && feed->topic != NULL);
+	Assert(feed->topic != NULL);
 	bifang_point_open(CurrentMemoryContext, parent, snap, &point);
-	*out = bifang_feed_mark_in(point.table, feed);
+	state = bifang_feed_state(point.table_id, feed->topic, snap);
+	*out = bifang_feed_mark_in(&state, point.table);
 	return point.current && bifang_position_wanted(CurrentMemoryContext, parent, &point) == NULL;
 }
 
@@ -186,9 +255,9 @@ bifang_is_staging_table(Oid relid)
 /* ---- marks ---- */
 
 char *
-bifang_feed_property(const BifangOptions *feed)
+bifang_feed_property(const char *topic)
 {
-	return psprintf("bifang.topic.%s", bifang_to_utf8(feed->topic));
+	return psprintf("bifang.topic.%s", bifang_to_utf8(topic));
 }
 
 BifangFeedPast
@@ -221,9 +290,8 @@ bifang_feed_mark_text(const BifangFeedMark *mark)
 }
 
 BifangFeedMark
-bifang_feed_mark_in(const BfIceTable *t, const BifangOptions *feed)
+bifang_feed_mark_parse(const char *text, const char *topic)
 {
-	const char *text = bf_ice_property(t->metadata, bifang_feed_property(feed));
 	BifangFeedMark mark = {0};
 	BfError err = {0};
 	BfStatus status;
@@ -235,9 +303,19 @@ bifang_feed_mark_in(const BfIceTable *t, const BifangOptions *feed)
 		&mark, &err);
 	if (status == BF_ERR_CORRUPT)
 		ereport(ERROR, (errcode(ERRCODE_DATA_CORRUPTED),
-						errmsg("\"%s\": property \"%s\" is not a valid list of ingest offsets",
-							   t->metadata_path, bifang_shown(bifang_feed_property(feed)))));
+						errmsg("property \"%s\" is not a valid list of ingest offsets",
+							   bifang_shown(bifang_feed_property(topic)))));
 	BIFANG_CHECK(status, &err);
 	mark.past = bifang_feed_past_copy(&mark.past);
 	return mark;
+}
+
+BifangFeedMark
+bifang_feed_mark_in(const BifangFeedState *state, const BfIceTable *t)
+{
+	return bifang_feed_mark_parse(
+		state->offsets != NULL || t == NULL
+			? state->offsets
+			: bf_ice_property(t->metadata, bifang_feed_property(state->topic)),
+		state->topic);
 }

@@ -1,15 +1,17 @@
 /*
  * pg/catalog/feeds.h: topics that feed a lake table, and how far it has ingested them.
  *
- * A feed is a table of a topic that inherits from a lake table and has option feeds_parent. The
+ * A feed is a table of a topic, in one of two forms. One has a statement that inserts its records
+ * (work/feed_statements.h). The other inherits from a lake table and has option feeds_parent. The
  * server reads both for a query of the parent, and the feed has what the parent lacks:
  *
  *   partition 0   0 ............. mark ............. end
  *                 rows of the parent | rows of the feed
  *
- * The mark is a property of the Iceberg table, and moves in the transaction that inserts the
- * records (ingest/job/ingest.c). Every snapshot therefore has each record on exactly one side.
- * read/value/ingest_offsets.h has its text.
+ * The mark is in bifang.feed_state, and moves in the transaction that inserts the records
+ * (ingest/feed/). Every snapshot therefore has each record on exactly one side. Each commit to the
+ * lake, and a drop, copies the mark into a property of the Iceberg table, which counts if there is
+ * no such row. read/value/ingest_offsets.h has its text.
  */
 #ifndef BIFANG_PG_CATALOG_FEEDS_H
 #define BIFANG_PG_CATALOG_FEEDS_H
@@ -21,6 +23,7 @@
 #include "read/value/ingest_offsets.h"
 #include "iceberg/table/table.h"
 #include "pg/catalog/option/options.h"
+#include "pg/catalog/work/feed_states.h"
 
 typedef BfIngestTruncate BifangFeedTruncate;
 typedef BfIngestPast BifangFeedPast;
@@ -42,6 +45,33 @@ typedef struct BifangFeedSeek
 	int64 time_ms;	 /* since 1970; the greatest int64 is the end */
 } BifangFeedSeek;
 
+/* What an ingest asks of a topic. */
+typedef struct BifangTaking
+{
+	int64 at_most; /* offsets, roughly */
+	bool accept_loss;
+	bool thorough;	  /* partitions in which nothing waits are checked too */
+	const List *held; /* partitions of which nothing is taken ... */
+	bool retries;	  /* ... but their next offset */
+} BifangTaking;
+
+/* The records that an ingest has taken. It may narrow the ranges for each of its statements. */
+typedef struct BifangIntake
+{
+	int32 n; /* partitions */
+	int64_t *starts;
+	int64_t *ends;
+	int64 waiting; /* the offsets that there were, whatever `at_most` said */
+} BifangIntake;
+
+/* A follower's question about one feed. */
+typedef struct BifangFeedEnds
+{
+	const BifangOptions *feed;
+	int32 n; /* partitions */
+	const int64_t *ends;
+} BifangFeedEnds;
+
 /* Is the table fed by a mirror (pg/ingest/), of one table or of a schema? */
 extern bool bifang_is_mirror(Oid relid);
 extern bool bifang_is_single_mirror(Oid relid);
@@ -53,6 +83,15 @@ extern bool bifang_is_feed(Oid relid);
 extern BifangOptions *bifang_feed_parent(const BifangOptions *feed);
 /* BifangOptions * of the table's feeds, which are locked; without `wait` those that can be. */
 extern List *bifang_feeds_of(Oid relid, bool wait);
+/* The same with the feeds that have a statement, which come last. */
+extern List *bifang_all_feeds_of(Oid relid, bool wait);
+/* Quick tests without a lock: can the table be a feed, and which table would it feed? */
+extern bool bifang_may_be_feed(Oid relid);
+extern Oid bifang_feed_target_oid(const BifangOptions *feed);
+/* The lake table of a feed of either form, locked; NULL: the table is no feed. */
+extern BifangOptions *bifang_feed_target(const BifangOptions *feed);
+/* Raises if another feed of the lake table has a topic of the same name, and so the same mark. */
+extern void bifang_feeds_check_topic(const BifangOptions *feed, Oid target);
 /* Of a feed, as the snapshot has its parent. false: the parent is read as it was, or for its
  * changes, to which nothing of the topic belongs yet. Raises when the table can be no feed. */
 extern bool bifang_feed_mark(const BifangOptions *feed, Snapshot snap, BifangFeedMark *out);
@@ -62,8 +101,10 @@ extern void bifang_feeds_check_parent(Oid relid);
 /* Raises when a feed would take the column for another part of its records under another name. */
 extern void bifang_feeds_check_rename(Oid relid, const char *column);
 
-extern char *bifang_feed_property(const BifangOptions *feed);
-extern BifangFeedMark bifang_feed_mark_in(const BfIceTable *t, const BifangOptions *feed);
+extern char *bifang_feed_property(const char *topic);
+/* Returns the mark of a state, or else that of the table's property; `t` may be NULL. */
+extern BifangFeedMark bifang_feed_mark_in(const BifangFeedState *state, const BfIceTable *t);
+extern BifangFeedMark bifang_feed_mark_parse(const char *text, const char *topic);
 /* A copy that can be changed. */
 extern BifangFeedPast bifang_feed_past_copy(const BifangFeedPast *past);
 /* Valid until the next call. */

@@ -29,6 +29,7 @@ static const struct
 			 {"primary_key", "table_id"},
 			 {"table_alias", "table_id"},
 			 {"bad_record", "table_id"},
+			 {"feed_state", "table_id"},
 			 {"job", "table_id"},
 			 {"catalog_intent", "table_id"},
 			 {"archived_snapshot", "table_id"},

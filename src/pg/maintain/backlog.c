@@ -298,19 +298,17 @@ bifang_backlog_add_upkeep(const BifangOptions *o, const BifangLakeTable *row, Bf
 	bifang_scratch_end(scratch);
 }
 
-void
-bifang_backlog_add_feeds(Oid relid, const BifangLakeTable *row, BfBacklog *b)
+bool
+bifang_feed_is_behind(const BifangOptions *feed, const BifangLakeTable *row, Snapshot snap)
 {
-	bifang_foreach (const BifangOptions, feed, bifang_feeds_of(relid, false))
-	{
-		const BfIceTable *t = bifang_lake_table(CurrentMemoryContext, bifang_store_of_row(row),
-												row->metadata_location);
+	const BifangFeedState state = bifang_feed_state(row->id, feed->topic, snap);
 
-		if (feed->feed_paused)
-			continue;
-		b->feeds++;
-		b->feeds_behind += !bifang_feed_mark_in(t, feed).all;
-	}
+	if (state.offsets != NULL || state.is_behind)
+		return state.is_behind;
+	return !bifang_feed_mark_in(&state,
+								bifang_lake_table(CurrentMemoryContext, bifang_store_of_row(row),
+												  row->metadata_location))
+				.all;
 }
 
 static void

@@ -49,8 +49,9 @@ typedef struct BifangUpkeep
 
 extern BifangUpkeep bifang_upkeep_of(const BifangOptions *o, const BifangLakeTable *row);
 
-/* Counts the feeds of a foreign table of it, without asking brokers or waiting for locks. */
-extern void bifang_backlog_add_feeds(Oid relid, const BifangLakeTable *row, BfBacklog *b);
+/* Has the table's feed never been ingested, or has its last ingest left work? Asks no broker. */
+extern bool
+bifang_feed_is_behind(const BifangOptions *feed, const BifangLakeTable *row, Snapshot snap);
 
 typedef struct BifangFeedBacklog
 {

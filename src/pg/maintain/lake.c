@@ -194,6 +194,7 @@ typedef struct Committing
 	BifangCommitResult *result;
 	Snapshot snap; /* of the last attempt; registered */
 	Commit c;
+	int64 table_id;
 	const BifangPublish *deletes;
 	TimestampTz started_at;
 	int64_t snapshot_id;
@@ -228,6 +229,7 @@ prepare_commit(void *arg, BifangUpdate *update)
 	*c = (Commit){.cxt = CurrentMemoryContext, .snap = all->snap};
 	bifang_table_open(all->relid, c->snap, c->cxt, &c->t);
 	Assert(bifang_table_is_locked(c->t.row.id, BIFANG_TABLE_MAINTAIN));
+	all->table_id = c->t.row.id;
 	all->result->needs_move = needs_move(all);
 	if (all->result->needs_move && !all->will_move)
 		return;
@@ -366,8 +368,10 @@ bifang_commit_table(Oid relid, bool will_move, BifangCommitResult *result)
 	bifang_progress_phase(BIFANG_PHASE_SETTLE);
 	(void) settle_tails(relid);
 	*result = (BifangCommitResult){.snapshot_id = -1};
-	(void) bifang_commit_run(&(BifangCommitter){
-		.prepare = prepare_commit, .done = committed, .arg = &all, .purpose = " to commit"});
+	if (bifang_commit_run(&(BifangCommitter){
+			.prepare = prepare_commit, .done = committed, .arg = &all, .purpose = " to commit"}))
+		bifang_foreach (const BifangFeedState, s, bifang_feed_states(all.table_id, all.snap))
+			bifang_publish_offsets(relid, s);
 	UnregisterSnapshot(all.snap);
 }
 

@@ -11,11 +11,13 @@
 #include "lake/maintain/own_commits.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/changes/deleted.h"
+#include "pg/catalog/feeds.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/store/access.h"
 #include "pg/maintain/internal.h"
 #include "pg/table/commit/commit.h"
 #include "pg/scan/read/taken.h"
+#include "pg/server/attempt.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
@@ -190,6 +192,20 @@ published_last(void *arg, const BifangUpdate *update)
 	l->t.row.metadata_location = update->metadata_path;
 }
 
+/* False: the table's directory belongs to another database. */
+static bool
+open_leaving(Leaving *l)
+{
+	const BifangLakeTable *row = &l->t.row;
+
+	bifang_catalog_check_adopted();
+	l->t.ice =
+		bifang_lake_table(CurrentMemoryContext, bifang_store_of_row(row), row->metadata_location);
+	bifang_catalog_check_uuid(row, l->t.ice->metadata->uuid);
+	l->t.uuid = l->t.ice->metadata->uuid;
+	return bifang_table_claim_or_move(&l->t);
+}
+
 void
 bifang_publish_before_leaving(BifangLakeTable *row)
 {
@@ -197,12 +213,7 @@ bifang_publish_before_leaving(BifangLakeTable *row)
 
 	if (!bifang_publish_is_due(row->id))
 		return;
-	bifang_catalog_check_adopted();
-	l.t.ice =
-		bifang_lake_table(CurrentMemoryContext, bifang_store_of_row(row), row->metadata_location);
-	bifang_catalog_check_uuid(row, l.t.ice->metadata->uuid);
-	l.t.uuid = l.t.ice->metadata->uuid;
-	if (!bifang_table_claim_or_move(&l.t))
+	if (!open_leaving(&l))
 	{
 		ereport(WARNING,
 				(errmsg("pending deletes of lake table %s.%s are discarded", row->ns, row->name),
@@ -226,4 +237,74 @@ bifang_publish_forget(const BifangTable *t)
 	bifang_deleted_forget_void(t->row.id);
 	if (!kept.whole && kept.oldest != NULL && !bf_has_undelivered_deletes(t->ice->metadata))
 		bifang_deleted_forget(t->row.id, bf_ice_gap(kept.oldest).first_sequence);
+}
+
+/* ---- the offsets of feeds ---- */
+
+typedef struct Offsets
+{
+	Oid relid; /* InvalidOid: the table is leaving, and `leaving` has it open */
+	const BifangFeedState *feed;
+	Leaving leaving;
+} Offsets;
+
+static void
+prepare_offsets(void *arg, BifangUpdate *update)
+{
+	Offsets *o = arg;
+	BifangTable *t = &o->leaving.t;
+	BfArena *a = bifang_arena(CurrentMemoryContext, "commit", BIFANG_ARENA_MAX_METADATA);
+
+	if (OidIsValid(o->relid))
+		bifang_commit_open(o->relid, t);
+	bifang_commit_propose(update, t,
+						  BIFANG_RESULT(const char *, bf_ice_set_property, a, t->ice,
+										bifang_feed_property(o->feed->topic), o->feed->offsets));
+}
+
+void
+bifang_publish_offsets(Oid relid, const BifangFeedState *state)
+{
+	if (state->offsets != NULL)
+		(void) bifang_commit_run(
+			&(BifangCommitter){.prepare = prepare_offsets, .arg = &(Offsets){relid, state}});
+}
+
+static void
+published_offsets(void *arg, const BifangUpdate *update)
+{
+	((Offsets *) arg)->leaving.t.row.metadata_location = update->metadata_path;
+}
+
+static void
+publish_offsets(void *arg)
+{
+	Offsets *o = arg;
+
+	if (open_leaving(&o->leaving))
+		(void) bifang_commit_run(&(BifangCommitter){
+			.prepare = prepare_offsets, .done = published_offsets, .arg = o, .keeps_memory = true});
+}
+
+/* A full disk or a lost file must not keep the table from being dropped. */
+void
+bifang_publish_last_offsets(BifangLakeTable *row)
+{
+	bifang_foreach (const BifangFeedState, s, bifang_feed_states(row->id, NULL))
+	{
+		Offsets o = {InvalidOid, s, {.t = {.row = *row}}};
+		ErrorData *error = s->offsets != NULL ? bifang_attempt(publish_offsets, &o) : NULL;
+
+		if (error == NULL)
+			row->metadata_location = o.leaving.t.row.metadata_location;
+		else if (ERRCODE_TO_CATEGORY(error->sqlerrcode) == ERRCODE_TRANSACTION_ROLLBACK)
+			ReThrowError(error);
+		else
+			ereport(WARNING,
+					(errmsg("the offsets of lake table %s.%s could not be written: %s", row->ns,
+							row->name, error->message),
+					 errdetail("If the table is brought back, a feed of topic \"%s\" goes on at "
+							   "the offsets of its last flush.",
+							   s->topic)));
+	}
 }

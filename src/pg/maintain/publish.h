@@ -15,6 +15,7 @@
 
 #include "read/filter/rows.h"
 #include "iceberg/commit/commit.h"
+#include "pg/catalog/work/feed_states.h"
 #include "pg/table/table.h"
 
 typedef struct BifangPublish
@@ -39,5 +40,10 @@ extern bool bifang_publish_is_due(int64 table_id);
 extern void bifang_publish_before_leaving(BifangLakeTable *row);
 /* Forgets the changes whose snapshots have expired, and copies of those that were rolled back. */
 extern void bifang_publish_forget(const BifangTable *t);
+
+/* Copies a feed's mark into the table's property (catalog/feeds.h), under the maintenance lock. */
+extern void bifang_publish_offsets(Oid relid, const BifangFeedState *state);
+/* Copies all marks of a table that is about to leave the catalog. A failure is a WARNING. */
+extern void bifang_publish_last_offsets(BifangLakeTable *row);
 
 #endif

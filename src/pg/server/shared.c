@@ -23,6 +23,7 @@ static const struct
 	[BIFANG_SHARED_ACTIVITY] = {"bifang activity", 32 * BIFANG_SHARED_ACTIVITY_BYTES / 4,
 								1024 * BIFANG_SHARED_ACTIVITY_BYTES / 4},
 	[BIFANG_SHARED_LOADS] = {"bifang loaded keys", 1},
+	[BIFANG_SHARED_OUTAGES] = {"bifang outages", 192},
 };
 
 static bool preloaded = false;

@@ -19,6 +19,7 @@ typedef enum BifangSharedKind
 	BIFANG_SHARED_CHANGED,	/* change counters of tables (changed.c) */
 	BIFANG_SHARED_ACTIVITY, /* activity counters of foreign servers (activity.c) */
 	BIFANG_SHARED_LOADS,	/* count of indexed direct loads (scan/source/key_index.c) */
+	BIFANG_SHARED_OUTAGES,	/* brokers that do not answer (scan/source/kafka/outage.c) */
 	BIFANG_SHARED_KINDS
 } BifangSharedKind;
 

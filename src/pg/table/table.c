@@ -42,6 +42,12 @@ bifang_table_check_managed(const BifangOptions *o, const char *verb)
 	const char *name = OidIsValid(o->relid) ? get_rel_name(o->relid) : "?";
 	const char *why = NULL;
 
+	if (o->feeds_parent)
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("cannot %s foreign table \"%s\"", verb, name),
+						errdetail("It has the records of a topic that are not ingested yet."),
+						errhint("Write ONLY before the name of the fed table, to change its "
+								"ingested rows.")));
 	if (!o->format->lake)
 		why = psprintf(o->format->sink != NULL ? "Rows can only be added to tables of format %s."
 											   : "Tables of format %s are read only.",

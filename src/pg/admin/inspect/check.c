@@ -103,7 +103,7 @@ check_orphans(BifangCheck *c)
 static void
 check_feeds(BifangCheck *c)
 {
-	bifang_foreach (BifangOptions, feed, bifang_feeds_of(c->relid, true))
+	bifang_foreach (BifangOptions, feed, bifang_all_feeds_of(c->relid, true))
 	{
 		BifangFeedBacklog f = bifang_backlog_of_feed(feed);
 		char *subject = psprintf("topic %s", f.feed->topic);

@@ -95,7 +95,7 @@ see_feed(const BifangOptions *feed)
 static void
 see_feeds(Seen *s)
 {
-	s->feeds = bifang_feeds_of(s->options->relid, true);
+	s->feeds = bifang_all_feeds_of(s->options->relid, true);
 	bifang_foreach (const BifangOptions, feed, s->feeds)
 	{
 		BifangFeedBacklog f = see_feed(feed);
@@ -263,6 +263,21 @@ see_violation(void *arg)
 }
 
 static void
+see_difference(void *arg)
+{
+	Seen *s = arg;
+	BifangLakeTable row;
+
+	if (s->options->verify_interval == 0 ||
+		!bifang_catalog_lookup(s->options, GetActiveSnapshot(), &row) ||
+		bifang_all_feeds_of(s->options->relid, false) == NIL)
+		return;
+	bifang_foreach (const BifangFeedState, state, bifang_feed_states(row.id, GetActiveSnapshot()))
+		if (state->difference != NULL)
+			s->problem = bifang_inspects_for_monitor() ? BIFANG_HIDDEN : state->difference;
+}
+
+static void
 show_alert(BifangShow *r, const char *message, const char *hint, const char *alert)
 {
 	bifang_show(r, CStringGetTextDatum(message));
@@ -286,6 +301,11 @@ show_danger(BifangShow *r, const BifangOptions *o)
 	if (bifang_attempt_with_short_timeout(o->serverid, see_violation, &s) == NULL &&
 		s.problem != NULL)
 		show_alert(r, s.problem, "Another engine wrote the row. Update or delete it.", "violated");
+	else if (bifang_attempt(see_difference, &s) == NULL && s.problem != NULL)
+		show_alert(r, s.problem,
+				   "Ingest the records again with bifang.seek_feed(), or accept the rows with "
+				   "bifang.acknowledge().",
+				   "differs");
 	else if (bifang_attempt(see_danger, &s) == NULL && s.problem != NULL)
 		show_alert(r, s.problem, BIFANG_EMBEDDED_HINT, "embedded");
 }

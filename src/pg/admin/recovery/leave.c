@@ -150,7 +150,10 @@ publish_deletes(void *arg, const BifangLakeTable *row)
 	if (bifang_dump_form() == BIFANG_DUMP_DROP)
 		error = bifang_attempt(publish_table, &table);
 	else
+	{
 		publish_table(&table);
+		bifang_publish_last_offsets(&table);
+	}
 	if (error != NULL)
 		ereport(NOTICE, (errmsg("pending deletes of lake table %s.%s go with the extension: %s",
 								row->ns, row->name, error->message)));

@@ -37,6 +37,7 @@
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/catalog/cache.h"
+#include "pg/catalog/feeds.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/maintain/gc/guests.h"
 #include "pg/maintain/gc/places.h"
@@ -512,6 +513,37 @@ write_rows(Recovery *r, Finding *f)
 	CommandCounterIncrement();
 }
 
+/* Unless the catalog took leave, the offsets in the metadata are those of the last commit. */
+static void
+warn_of_later_records(const Recovery *r, const Finding *f)
+{
+	const BfIceProperties *properties =
+		&bifang_lake_table(CurrentMemoryContext, r->store, f->row.metadata_location)
+			 ->metadata->properties;
+	const char *prefix = bifang_feed_property("");
+	bool is_fed = false;
+	int64 later = 0;
+
+	for (int32 i = 0; i < properties->n; i++)
+		is_fed |= strncmp(properties->keys[i], prefix, strlen(prefix)) == 0;
+	bifang_foreach (const BifangLedger, l, is_fed ? f->ledgers : NIL)
+	{
+		const BfRangeSet *covered = bf_coverage_of(&f->plan->covered, l->id);
+		const int64 last = covered->n > 0 ? covered->ranges[covered->n - 1].last : -1;
+
+		later += Max(l->files_entry - 1 - last, 0);
+	}
+	if (later > 0)
+		ereport(WARNING,
+				(errmsg("lake table %s.%s has rows that are newer than the offsets of its topics",
+						f->row.ns, f->row.name),
+				 errdetail_plural("A new feed can ingest %lld row again.",
+								  "A new feed can ingest %lld rows again.", (unsigned long) later,
+								  (long long) later),
+				 errhint("Unless the table has a key, delete the rows that came after its last "
+						 "flush, or skip their records with bifang.seek_feed().")));
+}
+
 static void
 put_row(Recovery *r, const Finding *f)
 {
@@ -575,7 +607,11 @@ recover_table(Recovery *r, const char *dir, const BifangMark *mark)
 		if (f.problem == NULL && mark->guest_of == NULL)
 			become_heir(r, &f);
 		if (f.problem == NULL)
+		{
 			write_rows(r, &f);
+			if (strcmp(strrchr(f.row.metadata_location, '/') + 1, mark->metadata) != 0)
+				warn_of_later_records(r, &f);
+		}
 	}
 	put_row(r, &f);
 }

@@ -64,6 +64,23 @@ bifang_warning_store(int64 table_id, const char *message, const char *hint)
 						&(Stored){.table_id = table_id, message, hint, GetCurrentTimestamp()});
 }
 
+bool
+bifang_warning_is_recent(int64 table_id, const char *message, TimestampTz since)
+{
+	bifang_foreach (const Stored, s, bifang_rows_exist(TABLE_NAME) ? warnings_of(table_id) : NIL)
+		if (s->at > since && bf_warnings_are_alike(s->message, message))
+			return true;
+	return false;
+}
+
+void
+bifang_warning_withdraw(int64 table_id, const char *message)
+{
+	bifang_foreach (const Stored, s, bifang_rows_exist(TABLE_NAME) ? warnings_of(table_id) : NIL)
+		if (strcmp(s->message, message) == 0)
+			bifang_fields_delete(&fields, s);
+}
+
 int64
 bifang_warnings_delete(int64 table_id, TimestampTz before)
 {

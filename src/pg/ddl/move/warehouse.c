@@ -26,6 +26,7 @@
 #include "pg/catalog/feeds.h"
 #include "pg/catalog/key/key.h"
 #include "pg/catalog/work/bad_records.h"
+#include "pg/catalog/work/feed_states.h"
 #include "pg/ddl/options/servers.h"
 #include "pg/ddl/tables/drop.h"
 #include "pg/ddl/tables/lifecycle.h"
@@ -128,6 +129,7 @@ replace(const BifangTable *old, const char *metadata_path)
 	bifang_bad_records_copy(old->row.id, row.id);
 	bifang_consumers_copy(old->row.id, row.id);
 	bifang_consumers_warn_of_loss(old->options.relid, row.id);
+	bifang_feed_states_copy(old->row.id, row.id);
 
 	bifang_forget_table(old->row.id);
 	bifang_purge_table(&old->row, old->ice, GetCurrentTimestamp());

@@ -23,6 +23,7 @@
 #include "pg/catalog/tables/created.h"
 #include "pg/catalog/tables/sizes.h"
 #include "pg/catalog/work/bad_records.h"
+#include "pg/catalog/work/feed_states.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/dropped.h"
@@ -169,6 +170,7 @@ bifang_forget_table(int64 table_id)
 	bifang_created_forget(table_id);
 	bifang_suspects_forget(table_id);
 	bifang_consumers_forget(table_id);
+	bifang_feed_states_forget(table_id);
 	(void) bifang_bad_records_delete(
 		&(BifangBadRecords){.table_id = table_id, .before = PG_INT64_MAX});
 	(void) bifang_warnings_delete(table_id, DT_NOEND);
@@ -192,6 +194,8 @@ drop_keeping_files(Drop *d, bool until_purged)
 	/* An outside catalog keeps nothing of a dropped table that its deletes could be added to. */
 	if (is_outside || keep_deletes(d))
 		bifang_deleted_drop(d->row->id);
+	if (!is_outside)
+		bifang_publish_last_offsets(d->row);
 	remove_for_good(d->row);
 	bifang_witness_drop(d->row, until_purged && dropped);
 	return dropped;

@@ -34,6 +34,8 @@
 #define LOCK_KEY_SETS 0xBF22
 #define LOCK_KEY_INDEX 0xBF15
 #define LOCK_STAGING 0xBF16
+#define LOCK_FEEDS 0xBF17
+#define LOCK_FEED_FOLLOWER 0xBF18
 
 static const LOCKMODE table_modes[] = {[BIFANG_TABLE_WRITE] = RowExclusiveLock,
 									   [BIFANG_TABLE_MAINTAIN] = ShareUpdateExclusiveLock,
@@ -397,6 +399,26 @@ void
 bifang_unlock_key_index(int64 table_id)
 {
 	release(pair_tag(0, table_id, LOCK_KEY_INDEX), ExclusiveLock);
+}
+
+bool
+bifang_lock_feeds(int64 table_id, bool wait)
+{
+	return try_acquire(pair_tag(0, table_id, LOCK_FEEDS), ExclusiveLock, wait);
+}
+
+bool
+bifang_claim_feed_follower(Oid serverid)
+{
+	LOCKTAG tag = tag_of(MyDatabaseId, serverid, LOCK_FEED_FOLLOWER);
+
+	return LockAcquire(&tag, ExclusiveLock, true, true) != LOCKACQUIRE_NOT_AVAIL;
+}
+
+bool
+bifang_has_feed_follower(Oid serverid)
+{
+	return !is_free(tag_of(MyDatabaseId, serverid, LOCK_FEED_FOLLOWER), ShareLock, true);
 }
 
 void

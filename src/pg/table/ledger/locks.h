@@ -104,6 +104,13 @@ extern void bifang_latch_key_set(int64 table_id, bool take);
 extern bool bifang_lock_key_index(int64 table_id, bool wait);
 extern void bifang_unlock_key_index(int64 table_id);
 
+/* For the transaction that moves the offsets of the table's feeds (0xBF17). After
+ * BIFANG_TABLE_MAINTAIN. */
+extern bool bifang_lock_feeds(int64 table_id, bool wait);
+/* The process that follows the feeds of a foreign server holds this for its life (0xBF18). */
+extern bool bifang_claim_feed_follower(Oid serverid);
+extern bool bifang_has_feed_follower(Oid serverid);
+
 /* Against two that register one table at once. */
 extern void bifang_lock_uuid(const char *uuid);
 
