@@ -25,6 +25,10 @@ bifangAnalyzeForeignTable(Relation relation, AcquireSampleRowsFunc *func, BlockN
 extern void bifang_node_begin(ForeignScanState *node, int eflags, bool locks_rows);
 extern TupleTableSlot *bifangIterateForeignScan(ForeignScanState *node);
 extern void bifangReScanForeignScan(ForeignScanState *node);
+/* Marks a relation, once it has its size, as one over which the caller lays changes that only this
+ * process has. The other function returns the scan of such a relation, and NULL for any other. */
+extern void bifang_plan_overlay(RelOptInfo *rel);
+extern struct BifangScan *bifang_node_overlaid_scan(const ForeignScanState *node);
 extern void bifang_node_end(ForeignScanState *node);
 extern void bifangExplainForeignScan(ForeignScanState *node, struct ExplainState *es);
 

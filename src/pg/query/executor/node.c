@@ -95,6 +95,16 @@ bifang_node_begin(ForeignScanState *node, int eflags, bool locks_rows)
 	memset(slot->tts_values, 0, (size_t) slot->tts_tupleDescriptor->natts * sizeof(Datum));
 }
 
+BifangScan *
+bifang_node_overlaid_scan(const ForeignScanState *node)
+{
+	const List *private = ((const ForeignScan *) node->ss.ps.plan)->fdw_private;
+
+	return boolVal(list_nth(private, BIFANG_PLAN_OVERLAID))
+			   ? ((const BifangScanNode *) node->fdw_state)->scan
+			   : NULL;
+}
+
 void
 bifangReScanForeignScan(ForeignScanState *node)
 {

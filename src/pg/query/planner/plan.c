@@ -72,6 +72,7 @@ typedef struct RelInfo
 	int64 pieces; /* that processes could share */
 	List *pushed; /* RestrictInfo * of baserestrictinfo that the scan can use */
 	List *above;  /* clauses that the scan can use, and that are tested above a view's barrier */
+	bool is_overlaid;
 } RelInfo;
 
 static bool
@@ -253,6 +254,13 @@ bifangGetForeignRelSize(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid)
 												   .size = &info->size,
 												   .pushed = info->pushed,
 												   .rows = rel->rows});
+}
+
+void
+bifang_plan_overlay(RelOptInfo *rel)
+{
+	((RelInfo *) rel->fdw_private)->is_overlaid = true;
+	rel->consider_parallel = false;
 }
 
 /* ---- paths ---- */
@@ -499,6 +507,7 @@ bifangGetForeignPlan(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid, For
 	BifangScanAsk ask = plain_ask(root, rel);
 	int pruned = (int) (1000 * (1 - bifang_scan_part_read(root, rel, &ask)));
 	List *pushed = NIL;
+	List *private;
 	List *attrs;
 
 	bifang_check_ctid_use(root, rel, &((RelInfo *) rel->fdw_private)->options, clauses);
@@ -511,12 +520,13 @@ bifangGetForeignPlan(PlannerInfo *root, RelOptInfo *rel, Oid foreigntableid, For
 	/* What the relation's parents want, and what its own clauses test. */
 	attrs =
 		bifang_attrs_of((Node *) list_make2(rel->reltarget->exprs, clauses), rel, foreigntableid);
-	return make_foreignscan(
-		tlist, clauses, rel->relid, pushed,
+	private =
 		list_concat(list_make5(attrs, bifang_top_plan(root, rel), NIL,
 							   bifang_members_plan(root, rel, attrs, clauses), makeInteger(pruned)),
-					list_make5(makeBoolean(threads_search(root, rel)),
+					list_make4(makeBoolean(threads_search(root, rel)),
 							   makeBoolean(bifang_has_written_order(outermost(root), NULL)),
-							   makeBoolean(looks_up(root, rel, scan_clauses)), NIL, NIL)),
-		NIL, NIL, outer_plan);
+							   makeBoolean(looks_up(root, rel, scan_clauses)),
+							   makeBoolean(((RelInfo *) rel->fdw_private)->is_overlaid)));
+	return make_foreignscan(tlist, clauses, rel->relid, pushed,
+							list_concat(private, list_make2(NIL, NIL)), NIL, NIL, outer_plan);
 }

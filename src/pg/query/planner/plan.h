@@ -21,6 +21,7 @@ typedef enum BifangPlanPrivate
 	BIFANG_PLAN_SPARSE,	 /* Boolean: threads search the whole table for few rows */
 	BIFANG_PLAN_ORDER_BY, /* Boolean: the statement's result has a written order */
 	BIFANG_PLAN_LOOKS_UP, /* Boolean: the table is small, or equalities leave only a few rows */
+	BIFANG_PLAN_OVERLAID, /* Boolean: see bifang_plan_overlay */
 	/* Only the first scan of a plan has the next two; see ../binding/README.md. */
 	BIFANG_PLAN_QUERY,	   /* the unplanned Query and an Integer of planner options; or NIL */
 	BIFANG_PLAN_RUN_FIRST, /* Strings: the plans of the subqueries that became constants */

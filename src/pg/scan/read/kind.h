@@ -24,6 +24,7 @@
 
 #include "pg/catalog/changes/changes.h"
 #include "pg/catalog/feeds.h"
+#include "read/value/decode.h"
 #include "pg/scan/read/scan.h"
 #include "pg/scan/read/worklist.h"
 #include "pg/server/version.h"
@@ -43,18 +44,28 @@ typedef enum BifangExplainPart
 /* What a kind does for a table that feeds a lake table (catalog/feeds.h). */
 typedef struct BifangFeedCalls
 {
+	int32 (*partitions)(const BifangOptions *o); /* raises if there is no such topic */
 	BifangFeedLag (*lag)(const BifangOptions *o, const BifangFeedMark *mark);
-	/* Fixes what scans with that snapshot, which has pins of its own, will read: about `at_most`
-	 * offsets behind the mark, which is moved behind them. Returns how many. What is lost is an
-	 * error, or with `accept_loss` a warning. */
-	int64 (*take)(const BifangOptions *o, Snapshot snap, int64 at_most, bool accept_loss,
-				  BifangFeedMark *mark);
+	/* Fixes what all scans of the feed read, for as long as the current memory context lives. What
+	 * is lost is an error, or with `accept_loss` a warning. Without a mark they read nothing. */
+	BifangIntake *(*take)(const BifangOptions *o, const BifangFeedMark *mark,
+						  const BifangTaking *how);
+	/* Returns the mark behind the intake's records before `ends`, with the past of `mark`. */
+	BifangFeedMark (*mark_after)(BifangIntake *in, const BifangFeedMark *mark, const int64 *ends);
+	/* Gives *out the bytes of one of the intake's records, palloc'd. False: the offset has none. */
+	bool (*record)(BifangIntake *in, int32 partition, int64 offset, BfBadRecord *out);
 	/* Moves the mark there. */
 	void (*seek)(const BifangOptions *o, const BifangFeedSeek *to, BifangFeedMark *mark);
 	/* Makes a pinned work list also read the ingested records from that time on. */
 	void (*reach_back)(BifangWorklist *w, const BifangOptions *o, int64 time_ms);
 	/* Makes it read what `take` has left, instead of what it has taken. */
 	void (*read_rest)(BifangWorklist *w, const BifangOptions *o);
+	/* Makes this process a follower, which keeps its connections and waits only briefly. */
+	void (*follow)(void);
+	/* Asks for the ends of BifangFeedEnds *, all of one server and user. False: that has failed. */
+	bool (*poll)(const List *feeds);
+	/* Tells the feed's consumer group of the mark. */
+	void (*report)(const BifangOptions *o, const BifangFeedMark *mark);
 } BifangFeedCalls;
 
 /* What a kind does whose data files never change. */
@@ -72,6 +83,8 @@ typedef struct BifangFileCalls
 	 * conditions on members it fulfils. */
 	List *(*sections)(BifangScan *s, BfScanUnit *u, uint32 conditions, int64 rows_min);
 	bool (*has_former_labels)(const BifangWorklist *w); /* see iceberg/commit/relabeled.h */
+	/* Before the first plan: treats the `followed` rows of BifangTouched * as deleted, or `all`. */
+	void (*hide)(BifangWorklist *w, const List *rows, bool all);
 } BifangFileCalls;
 
 /* What becomes of the records that a transaction holds back for another system. */
@@ -170,6 +183,8 @@ bifang_reads_on_threads(const BifangKind *kind)
 
 /* Makes the kinds known to options. Once, when the library is loaded. */
 extern void bifang_kinds_init(void);
+/* Calls BifangFeedCalls.follow of every kind that has it. */
+extern void bifang_kinds_follow(void);
 /* Takes the step for every kind that has an outbox. `subid` is for BIFANG_OUTBOX_ABORT_SUB. */
 extern void bifang_outboxes(BifangOutboxStep step, SubTransactionId subid);
 /* The sorted paths of the plain files that a location names. Warns of files of other formats, and

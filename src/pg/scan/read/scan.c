@@ -125,9 +125,11 @@ bifang_scan_pin(BifangScan *s, Snapshot snapshot)
 		MemoryContext old = MemoryContextSwitchTo(s->cxt);
 
 		take_store(s);
-		s->work = s->pred.push != NULL || s->pred.keys != NIL || s->use.by_place
-					  ? bifang_worklist_open_to_search(s->cxt, &s->options, snapshot)
-					  : bifang_worklist_open(s->cxt, &s->options, snapshot);
+		s->work = bifang_worklist_open_for(
+			s->cxt, &s->options, snapshot,
+			s->pred.push != NULL || s->pred.keys != NIL || s->use.by_place, s->estimate);
+		if (s->use.hides != NULL)
+			s->use.hides(s->use.hides_arg, s->work);
 		if (s->estimate && s->work->kind->look != NULL)
 			s->work->kind->look(s->work, s->relid);
 		bf_scan_pins_estimate(s->work->pins, s->analyzed_rows, s->analyzed_bytes, BLCKSZ);

@@ -25,14 +25,16 @@ new_worklist(MemoryContext cxt, const BifangOptions *o)
 	return w;
 }
 
-static BifangWorklist *
-open_worklist(MemoryContext cxt, const BifangOptions *o, Snapshot snap, bool searches)
+BifangWorklist *
+bifang_worklist_open_for(MemoryContext cxt, const BifangOptions *o, Snapshot snap, bool searches,
+						 bool estimates)
 {
 	MemoryContext old = MemoryContextSwitchTo(cxt);
 	BifangWorklist *w = new_worklist(cxt, o);
 
 	w->snap = snap;
 	w->searches = searches;
+	w->estimates = estimates;
 	w->pins = palloc0(sizeof *w->pins);
 	w->pins->snapshot_id = -1;
 	w->kind->open(w, o);
@@ -44,13 +46,7 @@ open_worklist(MemoryContext cxt, const BifangOptions *o, Snapshot snap, bool sea
 BifangWorklist *
 bifang_worklist_open(MemoryContext cxt, const BifangOptions *o, Snapshot snap)
 {
-	return open_worklist(cxt, o, snap, false);
-}
-
-BifangWorklist *
-bifang_worklist_open_to_search(MemoryContext cxt, const BifangOptions *o, Snapshot snap)
-{
-	return open_worklist(cxt, o, snap, true);
+	return bifang_worklist_open_for(cxt, o, snap, false, false);
 }
 
 BifangWorklist *

@@ -33,6 +33,7 @@ typedef struct BifangWorklist
 	BfStore *store; /* of the user who reads */
 	Snapshot snap;	/* under which it was pinned, while its query runs */
 	bool searches;	/* it is of a query with conditions, which may name keys */
+	bool estimates; /* no row will be read */
 	/* Pinned. */
 	BfScanPins *pins;
 	const BfSchema *schema; /* columns; NULL: each unit has its own, found by name */
@@ -67,9 +68,9 @@ typedef struct BifangWorklist
 /* Pins; lives in cxt. Raises when table or files cannot be found. */
 extern BifangWorklist *
 bifang_worklist_open(MemoryContext cxt, const BifangOptions *o, Snapshot snap);
-/* The same for a query with conditions. */
-extern BifangWorklist *
-bifang_worklist_open_to_search(MemoryContext cxt, const BifangOptions *o, Snapshot snap);
+/* The same for a scan; the flags are those of a BifangWorklist. */
+extern BifangWorklist *bifang_worklist_open_for(MemoryContext cxt, const BifangOptions *o,
+												Snapshot snap, bool searches, bool estimates);
 /* From what another process pinned and packed; nothing is looked up again. */
 extern BifangWorklist *
 bifang_worklist_join(MemoryContext cxt, const BifangOptions *o, Snapshot snap, BfView pins);

@@ -46,6 +46,14 @@ bifang_kinds_init(void)
 }
 
 void
+bifang_kinds_follow(void)
+{
+	for (const BifangFormat *const *format = bifang_formats(); *format != NULL; format++)
+		if (((const BifangKind *) *format)->feed != NULL)
+			((const BifangKind *) *format)->feed->follow();
+}
+
+void
 bifang_outboxes(BifangOutboxStep step, SubTransactionId subid)
 {
 	for (const BifangFormat *const *format = bifang_formats(); *format != NULL; format++)

@@ -30,23 +30,27 @@ extern void bifang_records_check_columns(Oid relid);
  */
 extern void bifang_records_as_changes(BifangScan *s, const List *key);
 
-/*
- * A callback for the bad records that the scans of one table under one snapshot find. It may raise
- * an error.
- */
+/* What an ingest learns from the scans of its feed. */
 typedef struct BifangRecordsWatcher
 {
 	Oid relid;
-	Snapshot snap;
+	/* Gets each bad record that does not end the scan, and may raise an error. */
 	void (*put)(void *arg, int32 partition, const BfBadRecord *record);
 	void *arg;
 	int64 *schema_ids; /* schema ids that earlier scans assumed (bf_value_doubts_continue) */
+	/* The scans fill in the rest. */
+	List *unread;		/* Strings: some of the members that no column reads */
+	Bitmapset *decoded; /* the attribute numbers of the members that were decoded */
+	Bitmapset *filled;	/* those of them that had a value */
 } BifangRecordsWatcher;
 
+/* The most members that a watcher collects. */
+#define BIFANG_UNREAD_MAX 100
+
 /*
- * Installs the callback for bad records for as long as `cxt` lives. The table's source type must
- * use no threads.
+ * Makes the table's scans report to the watcher for as long as the current memory context lives,
+ * and returns the copy that they fill in. The table's source type must use no threads.
  */
-extern void bifang_records_watch(MemoryContext cxt, BifangRecordsWatcher watcher);
+extern BifangRecordsWatcher *bifang_records_watch(BifangRecordsWatcher watcher);
 
 #endif

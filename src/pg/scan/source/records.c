@@ -3,43 +3,81 @@
  */
 #include "pg/scan/source/records.h"
 
+#include "access/htup_details.h"
+#include "access/relation.h"
 #include "catalog/pg_type.h"
 #include "utils/lsyscache.h"
 
 #include "pg/scan/read/unit.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
+#include "pg/server/host.h"
+#include "pg/server/progress.h"
 
 typedef struct Watch
 {
 	MemoryContextCallback at_end;
 	BifangRecordsWatcher watcher;
+	MemoryContext cxt;
+	/* By field of the decoder, as bits. */
+	uint8 fields[MaxTupleAttributeNumber];
 } Watch;
 
+#define FIELD_DECODED 1
+#define FIELD_FILLED 2
+#define MEMBER_BYTES_MAX 200
+
 /* NULL = none. */
-static const Watch *watch;
+static Watch *watch;
+
+static void
+tell_of_columns(const BfValueSpec *values)
+{
+	BifangRecordsWatcher *to = &watch->watcher;
+	Relation rel = relation_open(to->relid, NoLock);
+	MemoryContext caller = MemoryContextSwitchTo(watch->cxt);
+
+	for (int i = 0; i < RelationGetNumberOfAttributes(rel); i++)
+	{
+		Form_pg_attribute att = TupleDescAttr(RelationGetDescr(rel), i);
+		const int32 f =
+			att->attisdropped ? -1 : bifang_values_field(values, to->relid, att->attnum);
+		const uint8 seen = f >= 0 && f < (int32) lengthof(watch->fields) ? watch->fields[f] : 0;
+
+		if ((seen & FIELD_DECODED) != 0)
+			to->decoded = bms_add_member(to->decoded, att->attnum);
+		if ((seen & FIELD_FILLED) != 0)
+			to->filled = bms_add_member(to->filled, att->attnum);
+	}
+	MemoryContextSwitchTo(caller);
+	relation_close(rel, NoLock);
+}
 
 static void
 warn_at_end(const BifangWorklist *w)
 {
-	const BfValueSpec *values = ((const BifangRecords *) w->own)->values;
+	const BifangRecords *own = w->own;
 
-	if (watch != NULL && watch->watcher.snap == w->snap)
-		bf_value_doubts_continue((BfValueDoubts *) values->seen, watch->watcher.schema_ids);
-	bifang_values_warn(values);
+	if (watch != NULL && watch->watcher.relid == own->relid)
+	{
+		bf_value_doubts_continue((BfValueDoubts *) own->values->seen, watch->watcher.schema_ids);
+		tell_of_columns(own->values);
+	}
+	bifang_values_warn(own->values);
 }
 
 static void
-set_values(BifangWorklist *w, const BifangLogColumns *log, BfValueSpec *spec)
+set_values(BifangWorklist *w, BfValueSpec *spec)
 {
-	BifangRecords *own = palloc(sizeof *own);
+	BifangRecords *own = w->own;
+	const BifangLogColumns *log = own->log;
 	Size bytes = (Size) spec->schema.n_fields * sizeof(BfField);
 
 	Assert(log->schema->fields[log->time_field].type.kind == BF_KIND_TIMESTAMPTZ);
-	*own = (BifangRecords){log, spec, spec->schema};
+	own->values = spec;
+	own->time_as_number = spec->schema;
 	own->time_as_number.fields = memcpy(palloc(bytes), spec->schema.fields, bytes);
 	own->time_as_number.fields[log->time_field].type = BF_TYPE(INT64);
-	w->own = own;
 	w->at_end = warn_at_end;
 	w->schema = &spec->schema;
 }
@@ -47,7 +85,8 @@ set_values(BifangWorklist *w, const BifangLogColumns *log, BfValueSpec *spec)
 void
 bifang_records_describe(BifangWorklist *w, const BifangOptions *o, const BifangLogColumns *log)
 {
-	set_values(w, log, bifang_values_spec(o, log->schema, log->value_field));
+	w->own = BIFANG_NEW(BifangRecords, .log = log, .relid = o->relid);
+	set_values(w, bifang_values_spec(o, log->schema, log->value_field));
 }
 
 void
@@ -58,7 +97,7 @@ bifang_records_as_changes(BifangScan *s, const List *key)
 
 	Assert(!s->cols.bound);
 	bifang_values_as_changes(own->values, &s->options, key);
-	set_values(s->work, own->log, own->values);
+	set_values(s->work, own->values);
 	s->cols.list = repalloc(s->cols.list, (Size) (s->cols.n + 1) * sizeof *s->cols.list);
 	s->cols.list[s->cols.n++] = (BifangColumn){.typid = BYTEAOID,
 											   .typmod = -1,
@@ -132,14 +171,13 @@ end_watch(void *arg)
 		watch = NULL;
 }
 
-void
-bifang_records_watch(MemoryContext cxt, BifangRecordsWatcher watcher)
+BifangRecordsWatcher *
+bifang_records_watch(BifangRecordsWatcher watcher)
 {
-	Watch *w = MemoryContextAlloc(cxt, sizeof *w);
-
-	*w = (Watch){{end_watch, w}, watcher};
-	MemoryContextRegisterResetCallback(cxt, &w->at_end);
-	watch = w;
+	watch = palloc(sizeof *watch);
+	*watch = (Watch){{end_watch, watch}, watcher, CurrentMemoryContext};
+	MemoryContextRegisterResetCallback(CurrentMemoryContext, &watch->at_end);
+	return &watch->watcher;
 }
 
 static BfStatus
@@ -155,17 +193,50 @@ tell_watcher(void *arg, const BfBadRecord *record, BfError *err)
 	return status;
 }
 
+static void
+add_unread(BfView name)
+{
+	MemoryContext caller = MemoryContextSwitchTo(watch->cxt);
+	char *text = pnstrdup((const char *) name.ptr, name.len);
+
+	watch->watcher.unread =
+		list_append_unique(watch->watcher.unread, makeString(pstrdup(bifang_shown(text))));
+	MemoryContextSwitchTo(caller);
+}
+
+static BfStatus
+note_unread(void *arg, BfView name, BfError *err)
+{
+	if (watch == NULL || name.len > MEMBER_BYTES_MAX ||
+		list_length(watch->watcher.unread) >= BIFANG_UNREAD_MAX)
+		return BF_OK;
+	return BIFANG_GUARD(add_unread(name), err);
+}
+
+static void
+note_decoded(void *arg, int32_t field, bool has_value)
+{
+	if (watch != NULL && field < (int32) lengthof(watch->fields))
+		watch->fields[field] |= FIELD_DECODED | (has_value ? FIELD_FILLED : 0);
+}
+
+static void
+note_rows(void *arg, int32_t n)
+{
+	bifang_progress_add(n, 0);
+}
+
 static BfValueReport
 report_of(BifangScan *s)
 {
 	BfValueReport report = {.n_bad = &s->open.count->log.bad_records};
-	bool watched = watch != NULL && watch->watcher.relid == s->options.relid &&
-				   watch->watcher.snap == s->work->snap;
+	bool watched = watch != NULL && watch->watcher.relid == s->options.relid;
 
 	if (watched)
 	{
 		Assert(!s->open.for_thread);
 		report.sink = (BfBadRecordSink){tell_watcher, s};
+		report.survey = (BfValueSurvey){note_unread, note_decoded, note_rows, s};
 	}
 	report.judge =
 		bifang_record_checks_new(s, ((const BifangRecords *) s->work->own)->values, watched);

@@ -22,6 +22,8 @@ typedef struct BifangRecords
 	const BifangLogColumns *log;
 	BfValueSpec *values;
 	BfSchema time_as_number;
+	Oid relid;
+	const void *fetched; /* the kind's own: records that it has at hand; may be NULL */
 } BifangRecords;
 
 /* Says w->own and w->schema; `log` is kept. */

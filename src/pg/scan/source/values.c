@@ -231,6 +231,7 @@ bifang_values_source(const BifangOptions *o, bool of_key)
 									message != NULL ? pstrdup(bifang_to_utf8(message)) : NULL},
 					   .schemas = schemas != NULL ? pstrdup(bifang_to_utf8(schemas)) : NULL,
 					   .is_key = of_key,
+					   .mends_text = o->invalid_text == BF_INVALID_TEXT_REPLACE,
 					   .is_literal = !of_key && o->compatibility == BF_RULES_0_2 &&
 									 o->envelope == BF_ENVELOPE_NONE};
 

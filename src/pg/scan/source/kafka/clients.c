@@ -2,8 +2,8 @@
  * pg/scan/source/kafka/clients.c: clients of brokers, lent to memory contexts.
  *
  * A client that comes back in good order is kept for the rest of the transaction, so that planner,
- * executor and the units of a scan connect once. Between transactions a backend has none, and no
- * threads of librdkafka.
+ * executor and the units of a scan connect once. A feed's client is kept for some seconds
+ * longer (net/kafka_kept.h). Otherwise a backend has no threads of librdkafka between transactions.
  */
 #include "pg/scan/source/kafka/kafka.h"
 
@@ -12,6 +12,7 @@
 #include "storage/fd.h"
 #include "utils/memutils.h"
 
+#include "net/kafka_kept.h"
 #include "pg/catalog/option/logins.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
@@ -20,6 +21,8 @@
 #define IDLE_MAX 4
 /* For its queues and bootstrap brokers. A client reserves more when it learns of the cluster. */
 #define CLIENT_FILES 12
+/* A follower has other feeds to look after. */
+#define FOLLOWER_WAIT_S 3
 
 typedef struct Loan
 {
@@ -34,6 +37,20 @@ static struct
 	int n;
 	BfKafkaClient *clients[IDLE_MAX];
 } * idle;
+
+static bool is_follower;
+
+void
+bifang_kafka_follow(void)
+{
+	is_follower = true;
+}
+
+bool
+bifang_kafka_is_follower(void)
+{
+	return is_follower;
+}
 
 static void
 set_token(BfKafkaSettings *s, const BifangOptions *o, const BifangLoginOptions *login)
@@ -52,8 +69,10 @@ bifang_kafka_settings(const BifangOptions *o, bool produces)
 						 .client_id = bifang_to_utf8(o->broker_client_id),
 						 .rack = bifang_to_utf8_or_null(o->broker_client_rack),
 						 .compression = produces ? o->broker_compression : NULL,
-						 .impatient = o->feeds_parent && !produces,
-						 .timeout_s = o->broker_timeout,
+						 .impatient = (o->feeds_parent || is_follower) && !produces,
+						 .timeout_s = is_follower && !produces
+										  ? Min(o->broker_timeout, FOLLOWER_WAIT_S)
+										  : o->broker_timeout,
 						 .batch_bytes = produces ? o->broker_batch_size : 0,
 						 .idempotent = produces && o->broker_idempotence,
 						 .committed = o->isolation == BF_READ_COMMITTED,
@@ -116,7 +135,8 @@ open_client(const BfKafkaSettings *settings)
 							errhint("Raise max_files_per_process.")));
 		}
 	bf_error_clear(&err);
-	if (bf_kafka_open(net, settings, &c, &err) == BF_OK)
+	c = settings->impatient ? bf_kafka_take_kept(net, settings) : NULL;
+	if (c != NULL || bf_kafka_open(net, settings, &c, &err) == BF_OK)
 		return c;
 	release_files(CLIENT_FILES);
 	bifang_report(&err);
@@ -130,11 +150,21 @@ close_client(BfKafkaClient *c)
 }
 
 static void
+retire_client(BfKafkaClient *c)
+{
+	if (bf_kafka_settings(c)->impatient)
+		bf_kafka_keep(c);
+	else
+		bf_kafka_close(c);
+	release_files(CLIENT_FILES);
+}
+
+static void
 close_idle(void *arg)
 {
 	Assert(idle == arg);
 	while (idle->n > 0)
-		close_client(idle->clients[--idle->n]);
+		retire_client(idle->clients[--idle->n]);
 	idle = NULL;
 }
 
@@ -162,15 +192,16 @@ bifang_kafka_client(MemoryContext cxt, const BfKafkaSettings *settings)
 	}
 	Assert(idle->n >= 0 && idle->n <= IDLE_MAX);
 	for (int i = 0; i < idle->n && loan->client == NULL; i++)
-		if (bf_kafka_settings_equal(bf_kafka_settings(idle->clients[i]), settings))
+		if (bf_kafka_serves(idle->clients[i], settings))
 		{
 			loan->client = idle->clients[i];
 			idle->clients[i] = idle->clients[--idle->n];
 		}
 	if (loan->client == NULL && idle->n == IDLE_MAX)
-		close_client(idle->clients[--idle->n]);
+		retire_client(idle->clients[--idle->n]);
 	if (loan->client == NULL)
 		loan->client = open_client(settings);
+	bf_kafka_set_timeout(loan->client, settings->timeout_s);
 	loan->callback = (MemoryContextCallback){give_back, loan};
 	MemoryContextRegisterResetCallback(cxt, &loan->callback);
 	return loan->client;

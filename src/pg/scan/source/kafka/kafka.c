@@ -18,14 +18,16 @@ static void
 open_kafka(BifangWorklist *w, const BifangOptions *o)
 {
 	const char *topic = bifang_to_utf8(o->topic);
-	BfKafkaWitness *of_each = NULL;
-	BfKafkaMoment m;
+	BifangTopicView view = {0};
 
 	bifang_topic_describe(w, o);
-	m = o->feeds_parent ? bifang_feed_moment(o, w->snap, &of_each) : bifang_moment_of(o, w->snap);
+	if (!bifang_intake_view(o->relid, &view))
+		view = o->feeds_parent ? bifang_feed_waiting(o, w)
+							   : (BifangTopicView){bifang_moment_of(o, w->snap)};
+	((BifangRecords *) w->own)->fetched = view.window;
 	BIFANG_CALL(bf_kafka_pins_fill,
 				bifang_arena(CurrentMemoryContext, "partitions", BIFANG_ARENA_MAX_METADATA), topic,
-				&m, of_each, w->pins);
+				&view.m, view.witnesses, w->pins);
 }
 
 /* ---- units ---- */
@@ -55,10 +57,11 @@ open_log(BifangScan *s, BfArena *a, const BfProjection *fields, const void *part
 	BfKafkaFetchedHow how = {.name = s->open.unit->path,
 							 .time_or_null = s->options.out_of_range == BF_RANGE_NULL,
 							 .n_fetched = &s->open.count->log.entries_decoded};
+	BfKafkaClient *c = bifang_kafka_client(s->open.cxt, &settings);
 
 	Assert(!s->open.for_thread);
-	return BIFANG_RESULT(BfReader *, bf_exec_kafka_fetched, a,
-						 bifang_kafka_client(s->open.cxt, &settings), part, fields, &how);
+	bf_kafka_use_window(c, ((const BifangRecords *) s->work->own)->fetched);
+	return BIFANG_RESULT(BfReader *, bf_exec_kafka_fetched, a, c, part, fields, &how);
 }
 
 static void
@@ -100,11 +103,17 @@ import_topics(BifangImport *im)
 	MemoryContextDelete(cxt);
 }
 
-static const BifangFeedCalls feed_calls = {.lag = bifang_feed_lag,
-										   .take = bifang_feed_take,
+static const BifangFeedCalls feed_calls = {.partitions = bifang_feed_partitions,
+										   .lag = bifang_feed_lag,
+										   .take = bifang_intake_take,
+										   .mark_after = bifang_intake_mark_after,
+										   .record = bifang_intake_record,
 										   .seek = bifang_feed_seek,
 										   .reach_back = bifang_feed_reach_back,
-										   .read_rest = bifang_feed_read_rest};
+										   .read_rest = bifang_feed_read_rest,
+										   .follow = bifang_kafka_follow,
+										   .poll = bifang_feeds_poll,
+										   .report = bifang_feed_report};
 
 static int32
 count_topics(const BifangOptions *o)

@@ -9,12 +9,14 @@
 
 #include "postgres.h"
 
+#include "datatype/timestamp.h"
 #include "utils/snapshot.h"
 
 #include "net/kafka_client.h"
-#include "net/kafka_topic.h"
+#include "read/readers/broker/kafka_ingest.h"
 #include "pg/catalog/option/options.h"
 #include "pg/scan/read/kind.h"
+#include "pg/server/error.h"
 
 extern const BifangKind bifang_kind_kafka;
 
@@ -24,6 +26,23 @@ extern const BifangKind bifang_kind_kafka;
 extern BfKafkaSettings bifang_kafka_settings(const BifangOptions *o, bool produces);
 /* Nobody else's until `cxt` is reset or deleted. */
 extern BfKafkaClient *bifang_kafka_client(MemoryContext cxt, const BfKafkaSettings *settings);
+
+/* See BifangFeedCalls.follow. */
+extern void bifang_kafka_follow(void);
+extern bool bifang_kafka_is_follower(void);
+
+/* outage.c */
+
+/* Does the error say that the brokers do not answer? */
+extern bool bifang_is_outage(const BfError *err);
+/* Returns the seconds to wait for the server's brokers: the rest of the timeout, counted from the
+ * beginning of a known outage, and at least one. */
+extern int32 bifang_outage_patience(const BifangOptions *o, int32 timeout_s);
+/* Notes that they have not answered since `began`, unless an outage is known already. */
+extern void bifang_outage_note(const BifangOptions *o, TimestampTz began);
+/* Notes that a wait of several seconds has failed too. */
+extern void bifang_outage_confirm(const BifangOptions *o);
+extern void bifang_outage_end(const BifangOptions *o);
 
 /* moment.c */
 
@@ -35,23 +54,71 @@ extern BfKafkaMoment bifang_moment_of(const BifangOptions *o, Snapshot snap);
 /* The same, but it returns what went wrong with the brokers. */
 extern BfStatus
 bifang_moment_try(const BifangOptions *o, Snapshot snap, BfKafkaMoment *m, BfError *err);
+/* The same with only the ends, and with the patience that an outage leaves. */
+extern BfStatus
+bifang_ends_try(const BifangOptions *o, Snapshot snap, BfKafkaMoment *m, BfError *err);
 extern void bifang_moment_pin(Snapshot snap, const char *key, const BfKafkaMoment *m);
 /* false: the snapshot has none under that key. */
 extern bool bifang_moment_pinned(Snapshot snap, const char *key, BfKafkaMoment *out);
 
-/* feed.c */
+/* asking.c */
 
-/* What a scan reads. *witnesses: NULL, or one of each partition, for whoever reads that. */
-extern BfKafkaMoment
-bifang_feed_moment(const BifangOptions *o, Snapshot snap, BfKafkaWitness **witnesses);
+/* A feed, with a client and a moment of its topic. It must not be copied. */
+typedef struct BifangAsking
+{
+	BfIngestTopic topic;
+	const BifangOptions *o;
+	MemoryContext cxt; /* has the client */
+} BifangAsking;
+
+/* The topic's strings and its window will be in `keep`. */
+extern BifangAsking *
+bifang_asking_begin(const BifangOptions *o, BfKafkaMoment m, MemoryContext keep);
+/* Give the client back, and take one again. */
+extern void bifang_asking_pause(BifangAsking *a);
+extern void bifang_asking_resume(BifangAsking *a);
+/* Moves the moment's starts to the mark. *loss says in words what is lost, or is NULL. */
+extern BfStatus bifang_asking_continue(BifangAsking *a, const BifangFeedMark *mark, BfIngestAsk ask,
+									   const char **loss, BfError *err);
+BIFANG_NORETURN extern void bifang_refuse_loss(const char *loss);
+/* Returns the text of the probe record behind the moment's end of a partition, palloc'd. */
+extern char *
+bifang_asking_probe(BifangAsking *a, const BifangFeedMark *mark, int32 p, bool after_loss);
+
+/* waiting.c */
+
+/* What a scan of a topic reads. */
+typedef struct BifangTopicView
+{
+	BfKafkaMoment m;
+	BfKafkaWitness *witnesses;	 /* NULL, or one of each partition, for whoever reads that */
+	const BfKafkaWindow *window; /* may be NULL */
+} BifangTopicView;
+
+/* The records behind a feed's mark. */
+extern BifangTopicView bifang_feed_waiting(const BifangOptions *o, const BifangWorklist *w);
+
+/* intake.c */
+
+/* False: the table is not being ingested. */
+extern bool bifang_intake_view(Oid relid, BifangTopicView *out);
 /* See BifangFeedCalls. */
-extern BifangFeedLag bifang_feed_lag(const BifangOptions *o, const BifangFeedMark *mark);
-extern int64 bifang_feed_take(const BifangOptions *o, Snapshot snap, int64 at_most,
-							  bool accept_loss, BifangFeedMark *mark);
-extern void
-bifang_feed_seek(const BifangOptions *o, const BifangFeedSeek *to, BifangFeedMark *mark);
+extern BifangIntake *
+bifang_intake_take(const BifangOptions *o, const BifangFeedMark *mark, const BifangTaking *how);
+extern BifangFeedMark
+bifang_intake_mark_after(BifangIntake *in, const BifangFeedMark *mark, const int64 *ends);
+extern bool bifang_intake_record(BifangIntake *in, int32 partition, int64 offset, BfBadRecord *out);
 extern void bifang_feed_reach_back(BifangWorklist *w, const BifangOptions *o, int64 time_ms);
 extern void bifang_feed_read_rest(BifangWorklist *w, const BifangOptions *o);
+
+/* feed.c; see BifangFeedCalls. */
+
+extern int32 bifang_feed_partitions(const BifangOptions *o);
+extern BifangFeedLag bifang_feed_lag(const BifangOptions *o, const BifangFeedMark *mark);
+extern void
+bifang_feed_seek(const BifangOptions *o, const BifangFeedSeek *to, BifangFeedMark *mark);
+extern bool bifang_feeds_poll(const List *feeds);
+extern void bifang_feed_report(const BifangOptions *o, const BifangFeedMark *mark);
 
 /* insert.c */
 

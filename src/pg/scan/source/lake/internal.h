@@ -81,6 +81,8 @@ typedef struct BifangLakeWork
 	const BifangConsumer *consumer; /* whose position that is; NULL: nobody's */
 	const BifangRemainder *rest;	/* of a read point; NULL: the table is read */
 	const BfChangeFeed *changes;	/* since then */
+	const List *hidden;				/* those of `touched` that only this scan takes for deleted */
+	bool is_all_hidden;
 	/* For look-ups by primary key. */
 	Oid relid;
 	BifangKey key;

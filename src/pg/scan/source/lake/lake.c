@@ -11,6 +11,8 @@
 #include "pg/scan/follow/follow.h"
 #include "pg/scan/source/lake/internal.h"
 #include "pg/server/error.h"
+#include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "manifest/pred.h"
 #include "scan/statistics.h"
 
@@ -232,6 +234,8 @@ plan_lake(BifangWorklist *w, uint32 prune)
 	BfScanList *l = &w->list;
 
 	lake->plan = &no_files;
+	if (lake->is_all_hidden)
+		return;
 	if (w->only_ledger != 0)
 		plan_one_ledger(w);
 	else if (w->only_source != 0)
@@ -345,7 +349,31 @@ has_former_labels(const BifangWorklist *w)
 	return bf_ice_has_former_labels(p->table->metadata, &p->at);
 }
 
+static void
+hide_rows(BifangWorklist *w, const List *rows, bool all)
+{
+	BifangLakeWork *lake = bifang_lake_work(w);
+	List *copies = NIL;
+
+	lake->is_all_hidden = all;
+	lake->hidden = rows;
+	bifang_foreach (const BifangTouched, t, rows)
+	{
+		const BifangTouched *known = bifang_touched_find(lake->touched, t->source);
+
+		if (known != NULL && known->followed != NULL)
+			BIFANG_CALL(bf_rows_add_all, unconstify(BfRows *, t->followed), known->followed);
+		copies = lappend(copies, bifang_copy_bytes(t, sizeof *t));
+	}
+	if (rows == NIL)
+		return;
+	Assert(lake->point.newest);
+	lake->touched = bifang_touched_with(lake->touched, copies);
+	lake->taken = bifang_taken_new(w->cxt, lake->point.table, NULL, lake->touched, w->snap);
+}
+
 static const BifangFileCalls file_calls = {
+	.hide = hide_rows,
 	.identify_columns = bifang_lake_identify_columns,
 	.identify_unit = bifang_lake_identify_unit,
 	.sections = bifang_lake_sections,

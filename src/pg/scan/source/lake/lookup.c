@@ -34,9 +34,18 @@ compare_places(const ListCell *a, const ListCell *b)
 	return (x->row > y->row) - (x->row < y->row);
 }
 
+static bool
+is_hidden(const List *hidden, const BifangKeyPlace *p)
+{
+	const BifangTouched *t = bifang_touched_find(hidden, p->source);
+
+	return t != NULL && bf_rows_has(t->followed, (uint64) p->row);
+}
+
 /* False: a running statement of this backend has a key whose place is not known. */
 static bool
-find_places(BifangKeyIndex *x, const BfPkValues *columns, int64 n_keys, List **out)
+find_places(BifangKeyIndex *x, const BfPkValues *columns, int64 n_keys, const List *hidden,
+			List **out)
 {
 	bool placed = true;
 
@@ -52,7 +61,7 @@ find_places(BifangKeyIndex *x, const BfPkValues *columns, int64 n_keys, List **o
 		bifang_foreach (BifangKeyPlace, p, bifang_key_index_find(x, &key))
 		{
 			placed &= p->source.key != BIFANG_KEY_UNPLACED;
-			if (p->fate == BIFANG_ROW_THERE)
+			if (p->fate == BIFANG_ROW_THERE && !is_hidden(hidden, p))
 				*out = lappend(*out, p);
 		}
 	}
@@ -185,7 +194,7 @@ bifang_lake_plan_by_key(BifangWorklist *w, uint32 prune, BifangLakeFiles files)
 	{
 		BIFANG_CALL(bf_pk_list_values, w->list.arena, w->list.pred, &columns[i]);
 	}
-	if (!find_places(x, columns, n_keys, &places))
+	if (!find_places(x, columns, n_keys, lake->hidden, &places))
 		return false;
 	if (x->cover->n_unindexed > 0)
 		add_unindexed(w, x, files(w, prune));
