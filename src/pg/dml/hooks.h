@@ -20,6 +20,8 @@ extern void bifang_overlay_init(void);
 /* The wrapper's GetForeignRelSize. For a table that a topic feeds with changes, it plans the
  * overlay of the changes that are not ingested yet. */
 extern void bifang_overlay_rel_size(PlannerInfo *root, RelOptInfo *rel, Oid relid);
+/* Makes a scan of such a table leave out the rows that those changes replace. */
+extern void bifang_overlay_begin_scan(ForeignScanState *node);
 
 /*
  * True if the statement needs a batch node (change/batch.h): it has a large UPDATE or DELETE that

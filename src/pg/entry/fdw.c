@@ -30,6 +30,8 @@ begin_scan(ForeignScanState *node, int eflags)
 	const bool runs = (eflags & EXEC_FLAG_EXPLAIN_ONLY) == 0;
 
 	bifang_node_begin(node, eflags, runs && bifang_lock_begin(node));
+	if (runs)
+		bifang_overlay_begin_scan(node);
 	/* Rows that a running statement has buffered can be written out now, in parallel mode not any
 	 * more; a worker could not see them otherwise. */
 	if (runs && node->ss.ps.state->es_plannedstmt->parallelModeNeeded && !IsParallelWorker())

@@ -21,7 +21,9 @@
 #include "utils/snapmgr.h"
 #include "utils/wait_event.h"
 
+#include "pg/dml/apply/insert.h"
 #include "pg/dml/apply/key_values.h"
+#include "pg/dml/apply/places.h"
 #include "pg/dml/apply/writer.h"
 #include "pg/server/spill.h"
 
@@ -84,7 +86,8 @@ struct BifangDelta
 	bool is_completing;
 	File file; /* negative: no row was written to a file */
 	off_t file_bytes;
-	BifangSpill *spill; /* NULL: all entries are in memory */
+	BifangPlaces *replaced; /* NULL: they were not searched yet */
+	BifangSpill *spill;		/* NULL: all entries are in memory */
 	MemoryContextCallback at_end;
 };
 
@@ -182,20 +185,27 @@ store_row(BifangDelta *d, BifangDeltaEntry *e, TupleTableSlot *row, Lack lack)
 	MemoryContextSwitchTo(old);
 }
 
-/* Loads the entry's row into d->row. Its values live as long as the current context and the entry's
- * row. */
-static void
-load_row(BifangDelta *d, const BifangDeltaEntry *e)
+/* Returns the entry's row, which lives as long as the current context and the entry's row. */
+static MinimalTuple
+tuple_of(const BifangDelta *d, const BifangDeltaEntry *e)
 {
 	MinimalTuple tuple = e->row != NULL ? e->row : palloc(e->row_bytes);
-	Size natts = (Size) d->row->tts_tupleDescriptor->natts;
 
 	Assert(e->row_bytes > 0);
 	if (e->row == NULL && FileRead(d->file, (char *) tuple, (int) e->row_bytes, e->position,
 								   WAIT_EVENT_BUFFILE_READ) != (int) e->row_bytes)
 		ereport(ERROR, (errcode_for_file_access(),
 						errmsg("could not read file \"%s\": %m", FilePathName(d->file))));
-	slot_getallattrs(ExecStoreMinimalTuple(tuple, d->stored, false));
+	return tuple;
+}
+
+/* Loads that row into d->row. */
+static void
+load_row(BifangDelta *d, const BifangDeltaEntry *e)
+{
+	Size natts = (Size) d->row->tts_tupleDescriptor->natts;
+
+	slot_getallattrs(ExecStoreMinimalTuple(tuple_of(d, e), d->stored, false));
 	ExecClearTuple(d->row);
 	memcpy(d->row->tts_values, d->stored->tts_values, natts * sizeof(Datum));
 	memcpy(d->row->tts_isnull, d->stored->tts_isnull, natts * sizeof(bool));
@@ -703,22 +713,35 @@ write_entry(BifangDelta *d, BifangRowWriter *w, const BifangDeltaEntry *e)
 	bifang_row_writer_delete(w, d->row);
 }
 
+/* Each key has one entry, so deletes and rows need no order. */
 static void
 write_entries(BifangDelta *d)
 {
-	BifangRowWriter *w;
+	Tuplestorestate *rows = NULL;
+	BifangRowWriter *w = NULL;
 
 	complete_rows(d);
-	w = bifang_row_writer_begin(d->spec.table, d->spec.rules, BIFANG_WRITING_CHANGES);
+	if (d->spec.inserts_by_statement)
+		rows = tuplestore_begin_heap(false, false, maintenance_work_mem);
 	for (const BifangDeltaEntry *e = d->first; e != NULL; e = e->next)
 	{
-		MemoryContext caller = begin_row(d);
+		const bool is_collected = rows != NULL && e->row_bytes > 0;
+		MemoryContext caller;
 
-		write_entry(d, w, e);
+		if (!is_collected && w == NULL)
+			w = bifang_row_writer_begin(d->spec.table, d->spec.rules, BIFANG_WRITING_CHANGES);
+		caller = begin_row(d);
+		if (is_collected)
+			tuplestore_puttupleslot(rows, ExecStoreMinimalTuple(tuple_of(d, e), d->stored, false));
+		else
+			write_entry(d, w, e);
 		MemoryContextSwitchTo(caller);
 	}
-	bifang_row_writer_end(w);
+	if (w != NULL)
+		bifang_row_writer_end(w);
 	clear(d);
+	if (rows != NULL)
+		bifang_insert_stored_rows(d->spec.table, rows);
 }
 
 static void
@@ -754,6 +777,37 @@ bool
 bifang_delta_hides(BifangDelta *d, const Datum *key)
 {
 	return d->truncated || (key != NULL && find_entry(d, key) != NULL);
+}
+
+static bool
+note_replaced(void *arg, const Datum *key, const TupleTableSlot *row)
+{
+	BifangDelta *d = arg;
+
+	if (find_in_memory(d, key) != NULL)
+		bifang_places_add(d->replaced, row->tts_tid);
+	return true;
+}
+
+bool
+bifang_delta_find_replaced(BifangDelta *d, const List **out)
+{
+	MemoryContext caller = MemoryContextSwitchTo(d->cxt);
+	List *keys = NIL;
+
+	if (d->replaced == NULL)
+	{
+		d->replaced = bifang_places_new();
+		for (BifangDeltaEntry *e = d->first; e != NULL && d->keys.n > 0; e = e->next)
+			keys = lappend(keys, e->key);
+		d->keys.wants_places = true;
+		fetch_rows(d, keys, NULL, note_replaced, d);
+		d->keys.wants_places = false;
+		list_free(keys);
+	}
+	*out = bifang_places_touched(d->replaced);
+	MemoryContextSwitchTo(caller);
+	return !d->truncated;
 }
 
 TupleTableSlot *

@@ -31,6 +31,7 @@ typedef struct BifangDeltaSpec
 	 * and stays within maintenance_work_mem. */
 	Snapshot snap;
 	Oid userid;
+	bool inserts_by_statement; /* its rows are written by insert.h, and not one by one */
 	/*
 	 * Callback for a change whose unchanged columns have no row in the table to come from. It
 	 * raises, or returns to leave them NULL. `key` describes the key.
@@ -78,6 +79,11 @@ extern void bifang_delta_write(BifangDelta *d);
  * without a key.
  */
 extern bool bifang_delta_hides(BifangDelta *d, const Datum *key);
+/*
+ * Finds the table's rows that a query's delta replaces or deletes, as BifangTouched * with the rows
+ * in `followed`. They live as long as the delta. Returns false if that is all rows.
+ */
+extern bool bifang_delta_find_replaced(BifangDelta *d, const List **out);
 /*
  * Returns the delta's next row from `origin`, or NULL at the end. *cursor begins as NULL. Unchanged
  * columns that are not among `wanted` may be NULL. The row lives until the next call.

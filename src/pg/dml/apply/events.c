@@ -13,7 +13,6 @@
 #include "pg/dml/keys/keys.h"
 #include "pg/scan/read/kind.h"
 #include "pg/scan/source/log_tables.h"
-#include "pg/server/progress.h"
 
 /* One pass over the feed's records. */
 typedef struct Pass
@@ -145,8 +144,6 @@ load_row(const Pass *p, const char *lacking)
 		p->row->tts_isnull[attnum - 1] = c->isnull[row];
 		if (lacks && attnum <= RelationGetNumberOfAttributes(p->e->table))
 			unchanged = bms_add_member(unchanged, attnum);
-		if (p->e->has_value != NULL)
-			p->e->has_value[attnum - 1] |= lacks || !c->isnull[row];
 	}
 	return unchanged;
 }
@@ -238,8 +235,6 @@ visit_changes(Pass *p, bool (*visit)(Pass *p))
 		for (; slice->row < slice->n; slice->row++)
 			if (visit(p))
 				return true;
-		if (p->e->has_value != NULL && !p->e->rereading)
-			bifang_progress_add(slice->n, 0);
 		MemoryContextReset(scratch);
 	}
 }
@@ -314,7 +309,6 @@ bifang_events_rest_has_moved_key(BifangEvents *e)
 	bool found;
 
 	lenient.bad_records = BF_BAD_SKIP;
-	rest.has_value = NULL;
 	e->rereading = true;
 	p.scan = open_scan(e, &lenient);
 	w = bifang_scan_worklist(p.scan);

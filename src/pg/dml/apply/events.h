@@ -40,7 +40,6 @@ typedef struct BifangEvents
 	BifangFeedPast past;
 
 	/* The members below are the results of bifang_events_read. */
-	bool *has_value; /* for each column of `desc`, set if any row had a value; may be NULL */
 	int64 n_changes;
 	int64 n_rows; /* number of changes other than deletes and truncates */
 	/* The records are also read in another pass, so this pass does not count them. */

@@ -291,6 +291,8 @@ take_row(const BifangKeyColumns *k, BifangScan *scan, Datum *key, TupleTableSlot
 		if (i < k->n)
 			key[i] = columns[i].values[at];
 	}
+	if (k->wants_places)
+		row->tts_tid = bifang_scan_slice(scan)->ctids[at];
 	return true;
 }
 
@@ -306,6 +308,8 @@ scan_for(const BifangKeyColumns *k, Snapshot snap, Oid userid, const List *keys,
 	bool goes_on = true;
 
 	bifang_scan_read_as(scan, userid);
+	if (k->wants_places)
+		bifang_scan_want_ctids(scan, false);
 	while (goes_on && bifang_scan_fill(scan, snap))
 		for (; goes_on && slice->row < slice->n; slice->row++)
 			goes_on = !take_row(k, scan, key, row) || found(arg, key, row);

@@ -30,6 +30,7 @@ typedef struct BifangKeyColumns
 	FmgrInfo *outputs;
 	/* Holds the columns' texts; emptied after each use; NULL: no column is compared by its text. */
 	MemoryContext texts;
+	bool wants_places; /* a look-up gives each row its ctid (scan/read/ctid.h) */
 } BifangKeyColumns;
 
 extern BifangKeyColumns bifang_row_key_columns(Relation rel);

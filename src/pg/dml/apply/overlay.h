@@ -6,7 +6,7 @@
  * changes (events.h), both sides use one delta of all records after the ingest offsets:
  *
  *   Append
- *     -> Foreign Scan on orders              Filter: bifang.is_current(...), for keys not in it
+ *     -> Foreign Scan on orders              its rows, without those whose keys are in the delta
  *     -> Custom Scan on orders_topic         its rows
  *
  * FROM ONLY has neither. The delta is in the memory of one process, so neither side is parallel.

@@ -1,117 +1,65 @@
 /*
  * pg/dml/apply/overlay_plan.c: the two sides of an overlay in a plan; see overlay.h.
  *
- * The lake table's side is an ordinary condition, so every shortcut of the scan knows that rows can
- * be left out. Its function tells whether a key has changed, so only the planner may call it. The
- * planner's call has a format that the parser never gives to a function of an extension.
+ * The lake table's side is an ordinary scan. It takes the rows that the changes replace for deleted
+ * ones, so it keeps its vectors, threads and caches.
  */
 #include "pg/dml/apply/overlay.h"
 
 #include "access/table.h"
-#include "catalog/pg_proc.h"
-#include "catalog/pg_type.h"
 #include "executor/executor.h"
 #include "nodes/extensible.h"
-#include "nodes/makefuncs.h"
 #include "optimizer/optimizer.h"
 #include "optimizer/pathnode.h"
 #include "optimizer/restrictinfo.h"
-#include "parser/parse_func.h"
-#include "utils/snapmgr.h"
 
 #include "pg/dml/apply/events.h"
 #include "pg/dml/change/lock.h"
 #include "pg/dml/change/statements.h"
 #include "pg/dml/hooks.h"
-#include "pg/dml/keys/keys.h"
 #include "pg/query/fdw.h"
+#include "pg/scan/read/kind.h"
 #include "pg/server/lists.h"
 #include "pg/server/pins.h"
-#include "pg/server/roles.h"
 #include "pg/server/version.h"
 
 PG_FUNCTION_INFO_V1(bifang_is_current);
 
-#define PLANNER_FORMAT COERCE_SQL_SYNTAX
-/* The arguments of bifang.is_current() are the table, the user, and then the key. */
-#define KEY_ARGUMENT 2
 /* The cost of fetching and decoding a record, in calls of an operator. */
 #define RECORD_OPERATORS 100
 
 /* ---- the lake table's side ---- */
 
-/* The scan that calls this function keeps the table open. */
+/* Releases up to 0.5 put this function into plans, and their scripts still declare it. */
 Datum
 bifang_is_current(PG_FUNCTION_ARGS)
 {
-	FmgrInfo *info = fcinfo->flinfo;
-	Datum key[FUNC_MAX_ARGS];
-
-	if (info->fn_extra == NULL)
-	{
-		Relation table;
-
-		if (info->fn_expr == NULL || !IsA(info->fn_expr, FuncExpr) ||
-			((const FuncExpr *) info->fn_expr)->funcformat != PLANNER_FORMAT)
-			ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-							errmsg("bifang.is_current() cannot be called directly")));
-		table = table_open(PG_GETARG_OID(0), NoLock);
-		info->fn_extra =
-			bifang_overlay_of(table, GetActiveSnapshot(), PG_GETARG_OID(1), info->fn_mcxt)->delta;
-		table_close(table, NoLock);
-	}
-	for (int i = KEY_ARGUMENT; i < PG_NARGS(); i++)
-	{
-		/* Only another engine can have written such a row. */
-		if (PG_ARGISNULL(i))
-			PG_RETURN_BOOL(!bifang_delta_hides(info->fn_extra, NULL));
-		key[i - KEY_ARGUMENT] = PG_GETARG_DATUM(i);
-	}
-	PG_RETURN_BOOL(!bifang_delta_hides(info->fn_extra, key));
+	ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+					errmsg("bifang.is_current() cannot be called directly")));
 }
 
-static Oid
-filter_function(void)
-{
-	const Oid any = ANYOID;
-	Oid function =
-		LookupFuncName(list_make2(makeString("bifang"), makeString("is_current")), 1, &any, true);
-
-	if (!OidIsValid(function) || !bifang_is_member(ProcedureRelationId, function))
-		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_FUNCTION),
-						errmsg("function bifang.is_current does not exist"),
-						errhint("Run ALTER EXTENSION bifang_fdw UPDATE.")));
-	return function;
-}
-
-static Const *
-oid_constant(Oid type, Oid value)
-{
-	return makeConst(type, -1, InvalidOid, sizeof(Oid), ObjectIdGetDatum(value), false, true);
-}
-
-/* The filter costs nothing and comes first, so that no other condition meets a replaced row. */
 static void
-add_filter(PlannerInfo *root, RelOptInfo *rel, Relation table)
+hide_replaced(void *arg, BifangWorklist *w)
 {
-	List *args = list_make2(oid_constant(REGCLASSOID, RelationGetRelid(table)),
-							oid_constant(OIDOID, bifang_rel_user(root, rel)));
-	RestrictInfo *filter;
+	ForeignScanState *node = arg;
+	EState *estate = node->ss.ps.state;
+	const BifangOverlay *o = bifang_overlay_of(node->ss.ss_currentRelation, estate->es_snapshot,
+											   bifang_scan_user(node), estate->es_query_cxt);
+	const List *rows;
+	const bool is_partial = bifang_delta_find_replaced(o->delta, &rows);
 
-	bifang_foreach_int (attnum, bifang_key_attnums(table))
-	{
-		Form_pg_attribute att = TupleDescAttr(RelationGetDescr(table), attnum - 1);
+	w->kind->files->hide(w, rows, !is_partial);
+}
 
-		args = lappend(args, makeVar((int) rel->relid, att->attnum, att->atttypid, att->atttypmod,
-									 att->attcollation, 0));
-	}
-	filter = make_simple_restrictinfo(root, (Expr *) makeFuncExpr(filter_function(), BOOLOID, args,
-																  InvalidOid, InvalidOid,
-																  PLANNER_FORMAT));
-	filter->eval_cost = (QualCost){0, 0};
-	filter->norm_selec = 1;
-	rel->baserestrictinfo = lcons(filter, rel->baserestrictinfo);
-	rel->consider_parallel = false;
+void
+bifang_overlay_begin_scan(ForeignScanState *node)
+{
+	BifangScan *scan = bifang_node_overlaid_scan(node);
+
+	if (scan == NULL)
+		return;
+	bifang_scan_use(scan)->hides = hide_replaced;
+	bifang_scan_use(scan)->hides_arg = node;
 }
 
 /* Is the table read with its children? */
@@ -124,21 +72,20 @@ is_read_with_feeds(const PlannerInfo *root, const RelOptInfo *rel)
 	return member != NULL && root->simple_rte_array[member->parent_relid]->rtekind == RTE_RELATION;
 }
 
-static void
-filter_if_fed(PlannerInfo *root, RelOptInfo *rel, Oid relid)
+static bool
+is_overlaid(const PlannerInfo *root, const RelOptInfo *rel, Oid relid)
 {
 	List *feeds = is_read_with_feeds(root, rel) ? bifang_feeds_of(relid, true) : NIL;
 	bool has_changes = false;
 	Relation table;
 
 	if (feeds == NIL)
-		return;
+		return false;
 	table = table_open(relid, NoLock);
 	bifang_foreach (const BifangOptions, feed, feeds)
 		has_changes |= bifang_feed_has_changes(feed, table);
-	if (has_changes)
-		add_filter(root, rel, table);
 	table_close(table, NoLock);
+	return has_changes;
 }
 
 /* ---- a feed's side: executor ---- */
@@ -336,8 +283,9 @@ void
 bifang_overlay_rel_size(PlannerInfo *root, RelOptInfo *rel, Oid relid)
 {
 	bifang_change_share_whole_row(root);
-	filter_if_fed(root, rel, relid);
 	bifangGetForeignRelSize(root, rel, relid);
+	if (is_overlaid(root, rel, relid))
+		bifang_plan_overlay(rel);
 	if (bifang_is_feed(relid))
 		replace_paths_if_changes(root, rel, relid);
 }
