@@ -24,12 +24,14 @@
 #include "pg/catalog/restoring.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/tables/engine_changes.h"
+#include "pg/catalog/work/feed_statements.h"
 #include "pg/ddl/columns/constraints.h"
 #include "pg/ddl/columns/retention.h"
 #include "pg/ddl/columns/subcommands.h"
 #include "pg/ddl/options/alter.h"
 #include "pg/ddl/tables/comments.h"
 #include "pg/ddl/tables/drop.h"
+#include "pg/ddl/tables/feed_checks.h"
 #include "pg/ddl/tables/infer.h"
 #include "pg/ddl/tables/indexes.h"
 #include "pg/ddl/tables/primary_key.h"
@@ -105,6 +107,7 @@ bifang_ddl_follow_object(ObjectAccessType access, Oid class, Oid object, int col
 		bifang_follow_drop(object, transaction.is_drop_table);
 		(void) bifang_restoring_end(object);
 		bifang_engine_changes_forget(object);
+		(void) bifang_feed_statements_forget(object);
 	}
 }
 
@@ -183,6 +186,7 @@ end_command(const Node *command)
 	bifang_indexes_follow(command);
 	bifang_check_subcommands(command);
 	bifang_validate_constraints(command);
+	bifang_feed_checks_follow(command);
 }
 
 Datum

@@ -152,7 +152,8 @@ lock_alone(Oid relid)
 							errmsg("cannot write the rows of foreign table \"%s\" again",
 								   get_rel_name(relid)),
 							errdetail("The table follows a topic or a mirror's source."),
-							errhint("Change the source, or compute the column in a view.")));
+							errhint("Change the source, or compute the column in a view. A table "
+									"that bifang.create_feed() fills has no such limit.")));
 	(void) bifang_table_begin_work(relid, "ALTER FOREIGN TABLE");
 }
 

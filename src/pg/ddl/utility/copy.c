@@ -4,6 +4,7 @@
 #include "pg/ddl/utility/internal.h"
 
 #include "access/table.h"
+#include "catalog/pg_inherits.h"
 #include "commands/copy.h"
 #include "commands/defrem.h"
 #include "miscadmin.h"
@@ -68,16 +69,25 @@ list_of(TupleDesc columns, bool with_types)
 	return s.data;
 }
 
-/* A partitioned table has all its rows in its partitions. */
+/* A partitioned table has all its rows in its partitions, and a fed table some in its feeds. */
+static bool
+has_rows_in_children(Relation rel)
+{
+	const Oid relid = RelationGetRelid(rel);
+	const int n_feeds = list_length(bifang_feeds_of(relid, true));
+
+	return rel->rd_rel->relkind == RELKIND_PARTITIONED_TABLE ||
+		   (n_feeds > 0 && n_feeds == list_length(find_inheritance_children(relid, NoLock)));
+}
+
 static void
 copy_as_query(CopyStmt *stmt)
 {
 	Relation rel = table_openrv(stmt->relation, AccessShareLock);
 
-	stmt->query = bifang_utility_parse(
-		psprintf("SELECT %s FROM %s%s", list_of(columns_of(stmt, rel), false),
-				 rel->rd_rel->relkind == RELKIND_PARTITIONED_TABLE ? "" : "ONLY ",
-				 bifang_qualified_name(RelationGetRelid(rel))));
+	stmt->query = bifang_utility_parse(psprintf(
+		"SELECT %s FROM %s%s", list_of(columns_of(stmt, rel), false),
+		has_rows_in_children(rel) ? "" : "ONLY ", bifang_qualified_name(RelationGetRelid(rel))));
 	stmt->relation = NULL;
 	stmt->attlist = NIL;
 	table_close(rel, NoLock);
