@@ -69,7 +69,7 @@ my %subfolders = (
 	dml => [qw(. change keys apply files load)],
 	maintain => [qw(gc . optimize)],
 	ddl => [qw(options export tables columns . move utility)],
-	ingest => [qw(. capture mirror job)],
+	ingest => [qw(. capture mirror feed job)],
 	'ingest/capture' => [qw(. remote)],
 	admin => [qw(. update recovery inspect calls)]);
 

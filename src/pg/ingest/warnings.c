@@ -30,6 +30,13 @@ typedef struct Listener
 } Listener;
 
 static Listener *listener = NULL;
+static bool thins_out = false;
+
+void
+bifang_warnings_thin_out(void)
+{
+	thins_out = true;
+}
 
 /* In the log, LOG ranks between ERROR and FATAL. */
 static int
@@ -58,7 +65,7 @@ bifang_warnings_note(ErrorData *e)
 		return true;
 	if (e->elevel == WARNING && e->message != NULL)
 		note_warning(listener, e);
-	if (rank_of(e->elevel) >= rank_of(listener->log_level))
+	if (rank_of(e->elevel) >= rank_of(listener->log_level) && !(thins_out && e->elevel == WARNING))
 		return true;
 	e->output_to_server = false;
 	return false;
@@ -96,7 +103,14 @@ bifang_keep_warnings(int64 table_id, int64 (*work)(void *arg), void *arg)
 	result = listen_to(&l, work, arg);
 	AtEOXact_GUC(true, level);
 	for (int i = 0; i < l.n; i++)
+	{
+		if (thins_out && bifang_warning_is_recent(table_id, l.messages[i],
+												  GetCurrentTimestamp() - USECS_PER_MINUTE))
+			continue;
+		if (thins_out)
+			ereport(WARNING, (errmsg_internal("%s", l.messages[i])));
 		bifang_warning_store(table_id, l.messages[i], l.hints[i]);
+	}
 	return result;
 }
 
@@ -105,5 +119,6 @@ bifang_forget_warnings(PG_FUNCTION_ARGS)
 {
 	int64 table_id = bifang_table_begin_work(PG_GETARG_OID(0), "bifang.forget_warnings()");
 
+	(void) bifang_lock_feeds(table_id, true);
 	PG_RETURN_INT64(bifang_warnings_delete(table_id, PG_GETARG_TIMESTAMPTZ(1)));
 }

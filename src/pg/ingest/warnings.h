@@ -11,8 +11,10 @@
 
 /*
  * Calls `work`, stores the warnings that it raises for the lake table, and returns its result. The
- * caller holds the table's maintenance lock.
+ * caller holds the locks that catalog/work/warnings.h asks for.
  */
 extern int64 bifang_keep_warnings(int64 table_id, int64 (*work)(void *arg), void *arg);
+/* Makes this process store and log each warning at most once a minute, as a follower must. */
+extern void bifang_warnings_thin_out(void);
 
 #endif

@@ -9,11 +9,6 @@
 
 #include "nodes/pg_list.h"
 
-/*
- * Writes new Kafka records or a mirror's changes into the table, with the checks and locks of
- * bifang.ingest(). Returns the number of ingested rows.
- */
-extern int64 bifang_ingest_table(Oid relid, int64 at_most, bool accept_loss);
 /* Ingests all new records or changes, except those of the feeds, or the mirror, in `left_out`. */
 extern void bifang_ingest_without(Oid relid, const List *left_out);
 /*
@@ -21,5 +16,12 @@ extern void bifang_ingest_without(Oid relid, const List *left_out);
  * Returns the OIDs of the feeds, or of the mirror, that have got no answer and are not in `known`.
  */
 extern List *bifang_ingest_outages(Oid relid, const List *known);
+
+/* The context of the worker's call of bifang.ingest(). */
+typedef struct BifangIngestJob
+{
+	NodeTag type;			  /* T_Invalid */
+	const ErrorData *failure; /* that holds a partition back, to be raised after the commit */
+} BifangIngestJob;
 
 #endif
