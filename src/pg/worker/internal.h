@@ -98,6 +98,11 @@ extern void bifang_tell_failure(const BfJobSubject *b, BfJobKind job, const char
 /* In a transaction. Starts those that are missing. */
 extern void bifang_followers_start(void);
 
+/* feed_follower.c */
+
+/* In a transaction. Starts those that are missing. */
+extern void bifang_feed_followers_start(void);
+
 /* job.c */
 
 /* In the job's transaction. False: it is not done, because somebody else is at the table.

@@ -27,6 +27,8 @@
 #include "pg/catalog/restoring.h"
 #include "pg/catalog/work/work.h"
 #include "pg/dml/change/concurrent_move.h"
+#include "pg/ingest/feed/feed.h"
+#include "pg/ingest/job/ingest.h"
 #include "pg/ingest/mirrors.h"
 #include "pg/maintain/gc/gc.h"
 #include "pg/maintain/job_history.h"
@@ -150,7 +152,7 @@ meets_restore(const BfJobSubject *b)
 	return r != NULL && r->loader != 0 && r->state == BIFANG_RESTORING_AWAITING;
 }
 
-/* The work of garbage removal is committed, also if a part of it has failed. */
+/* The work of garbage removal or of an ingest is committed, also if a part of it has failed. */
 static void
 commit_and_raise(const ErrorData *failure)
 {
@@ -183,6 +185,7 @@ remove_garbage(const BfJobSubject *b)
 bool
 bifang_do_job(const BfJobSubject *b, BfJobKind job, BfJobSetback *setback, const char **obstacle)
 {
+	BifangIngestJob ingest = {.type = T_Invalid};
 	BifangIdentitySwitch before;
 
 	if (job == BF_JOB_GARBAGE)
@@ -200,7 +203,8 @@ bifang_do_job(const BfJobSubject *b, BfJobKind job, BfJobSetback *setback, const
 	if (job == BF_JOB_ANALYZE)
 		return bifang_analyze_job(b->relid);
 	if (job == BF_JOB_VERIFY)
-		return bifang_mirror_check_job(b->relid, b->table_id);
+		return bifang_is_mirror(b->relid) ? bifang_mirror_check_job(b->relid, b->table_id)
+										  : bifang_feeds_check_job(b->relid, b->table_id);
 	if (job == BF_JOB_SWEEP)
 	{
 		commit_and_raise(bifang_sweep_job(b->relid, b->table_id));
@@ -221,10 +225,11 @@ bifang_do_job(const BfJobSubject *b, BfJobKind job, BfJobSetback *setback, const
 	{
 		const BifangJobHistory routine = bifang_job_history_begin(b->relid);
 
-		call(b, job, NULL);
+		call(b, job, job == BF_JOB_INGEST ? (Node *) &ingest : NULL);
 		bifang_job_history_end(&routine);
 	}
 	bifang_concurrent_move_finish();
 	bifang_become_again(before);
+	commit_and_raise(ingest.failure);
 	return true;
 }

@@ -25,6 +25,7 @@
 
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/tables/walls.h"
+#include "pg/catalog/work/feed_statements.h"
 #include "pg/catalog/work/intents.h"
 #include "pg/catalog/work/work.h"
 #include "pg/ingest/mirrors.h"
@@ -88,7 +89,7 @@ extension_row_version(void)
 	return HeapTupleIsValid(tuple) ? HeapTupleHeaderGetRawXmin(tuple->t_data) : 0;
 }
 
-/* The table's children may be topics that feed it. */
+/* The table's children may be topics that feed it, and so may those with a statement. */
 static uint64
 definition_of(const Listing *l, const BifangOptions *o)
 {
@@ -97,6 +98,10 @@ definition_of(const Listing *l, const BifangOptions *o)
 
 	bifang_foreach_oid (child, find_inheritance_children(o->relid, NoLock))
 		hash = with_table(hash, child, owner);
+	bifang_foreach (const BifangFeedStatement, s, bifang_feed_statements_into(o->relid))
+		hash = with_table(
+			hash_combine64(hash, hash_bytes((const unsigned char *) s->sql, (int) strlen(s->sql))),
+			s->topic, owner);
 	return hash_combine64(hash, bifang_mirror_progress(o->relid).is_single) | 1;
 }
 
@@ -239,6 +244,7 @@ bifang_list_tables(BfJobOutcome *o)
 	if (!OidIsValid(bifang_rows_find("work")))
 		return o;
 	bifang_followers_start();
+	bifang_feed_followers_start();
 	bifang_capture_sweep();
 	bifang_activity_forget_servers();
 	l.database = hash_combine64(extension_row_version(), bifang_catalog_adoption_version()) << 1;

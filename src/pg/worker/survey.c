@@ -4,6 +4,7 @@
  * While the table's metadata and definition stay the same, a look reads catalog rows alone
  * (BfLakeDigest). So rows that trickle into a thousand tables cost no request and no parsing.
  */
+#include "pg/ingest/feed/feed.h"
 #include "pg/ingest/mirrors.h"
 #include "pg/maintain/backlog.h"
 #include "pg/outside/outside.h"
@@ -21,6 +22,7 @@
 #include "pg/catalog/tables/sizes.h"
 #include "pg/catalog/work/intents.h"
 #include "pg/maintain/lag.h"
+#include "pg/server/lists.h"
 #include "pg/server/roles.h"
 #include "pg/table/table.h"
 
@@ -96,17 +98,35 @@ warn_of_lag(const BfJobSubject *b, BfSurvey *seen, int64 now)
 	seen->lags = over != BF_LAG_WITHIN;
 }
 
+/* The job ingests only the feeds that have no follower, or that theirs has left to it. */
+static void
+count_feeds(const BifangOptions *o, const BifangLakeTable *row, BfSurvey *seen)
+{
+	const List *feeds = bifang_all_feeds_of(o->relid, false);
+
+	if (feeds == NIL)
+		return;
+	seen->source.oid = ((BifangOptions *) linitial(feeds))->serverid;
+	strlcpy(seen->source.name, GetForeignServer(seen->source.oid)->servername, BF_NAME_BYTES);
+	seen->backlog.feeds = seen->backlog.feeds_behind = 0;
+	seen->backlog.verify_at = bifang_feeds_check_due(o, row->id);
+	bifang_foreach (const BifangOptions, feed, feeds)
+	{
+		const bool is_behind = bifang_feed_is_behind(feed, row, GetActiveSnapshot());
+
+		if (feed->feed_paused || (!is_behind && bifang_has_feed_follower(feed->serverid)))
+			continue;
+		seen->backlog.feeds++;
+		seen->backlog.feeds_behind += is_behind;
+	}
+}
+
 /* A single mirror ingests after every pause, unless its table has an interval of its own. */
 static void
-add_sources(const BifangOptions *o, const BifangLakeTable *row, BfSurvey *seen)
+add_mirror(const BifangOptions *o, BfSurvey *seen)
 {
 	const BifangMirrorProgress mirror = bifang_mirror_progress(o->relid);
-	const List *feeds = bifang_feeds_of(o->relid, false);
 
-	bifang_backlog_add_feeds(o->relid, row, &seen->backlog);
-	seen->source.oid = feeds == NIL ? InvalidOid : ((BifangOptions *) linitial(feeds))->serverid;
-	if (feeds != NIL)
-		strlcpy(seen->source.name, GetForeignServer(seen->source.oid)->servername, BF_NAME_BYTES);
 	if (!mirror.is_single)
 		return;
 	seen->backlog.feeds++;
@@ -134,7 +154,8 @@ look_at_all(const BifangOptions *o, const BifangLakeTable *row, BfSurvey *seen, 
 	bifang_limits_of(o, &seen->limits);
 	bifang_backlog_digest(row, GetActiveSnapshot(), &seen->backlog, &seen->digest);
 	bifang_backlog_add_upkeep(o, row, &seen->backlog);
-	add_sources(o, row, seen);
+	seen->source.oid = InvalidOid;
+	add_mirror(o, seen);
 	seen->backlog.verify_at = bifang_mirror_check_due(o, row);
 	record_missing_size(row);
 	seen->whole_at = Min(seen->backlog.look_at, now + WHOLE_LOOK_US);
@@ -168,6 +189,7 @@ bifang_look(const BfJobSubject *b, BfJobOutcome *outcome)
 			look_at_all(&o, &row, &seen, now);
 		else
 			seen.backlog.verify_at = Min(seen.backlog.verify_at, bifang_mirror_check_due(&o, NULL));
+		count_feeds(&o, &row, &seen);
 		seen.backlog.deliver_at = b->outside && bifang_intents_exist(row.id) ? now : BF_TIME_NEVER;
 		warn_of_lag(b, &seen, now);
 		seen.backlog.look_at = is_in_use ? now : bf_survey_next_look(&seen, b->outside, now);

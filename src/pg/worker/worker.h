@@ -28,6 +28,7 @@ extern PGDLLEXPORT void bifang_worker_main(Datum arg);
 
 /* The argument is the oid of a database. */
 extern PGDLLEXPORT void bifang_follower_main(Datum arg);
+extern PGDLLEXPORT void bifang_feed_follower_main(Datum arg);
 extern PGDLLEXPORT void bifang_copier_main(Datum arg);
 extern PGDLLEXPORT void bifang_lease_main(Datum arg);
 
