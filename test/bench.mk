@@ -103,6 +103,10 @@ bench-maintenance: stage ## 1,000 tables on a slow store, a silent one, upserts,
 bench-kafka: stage ## Scans of a topic of a real broker against librdkafka's own consumer (ROWS=10000000)
 	@$(BENCH_KAFKA)
 
+.PHONY: bench-feeds
+bench-feeds: stage ## Feeds at a real broker (PARTS="latency grouping ingest memory")
+	@test/interop/kafka_cluster.sh test/bench/feeds.pl
+
 .PHONY: bench-csv
 bench-csv: stage ## Scans of 1 GB of CSV beside DuckDB; fails above 1.2 times its CPU time, or 200 MB (MEGABYTES=1000)
 	@test/bench/csv.sh

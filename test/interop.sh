@@ -145,6 +145,7 @@ if wanted variant; then
 fi
 if wanted cluster; then
 	step cluster test/interop/kafka_cluster.sh
+	step cluster-feeds test/interop/kafka_cluster.sh test/interop/kafka_feeds.pl
 	[ "$steps" != cluster ] || finish
 fi
 

@@ -63,6 +63,7 @@ sub configure
 			ssl.truststore.type=PEM listener.name.cert.ssl.client.auth=required
 			authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer super.users=User:ANONYMOUS;User:alice;User:CN=client
 			transaction.state.log.replication.factor=1 transaction.state.log.min.isr=1 transaction.state.log.num.partitions=1
+			offsets.topic.replication.factor=1 offsets.topic.num.partitions=1
 			log.retention.ms=-1 log.cleaner.backoff.ms=500 log.cleaner.dedupe.buffer.size=8000000 broker.session.timeout.ms=60000
 			initial.broker.registration.timeout.ms=600000 auto.leader.rebalance.enable=false num.network.threads=1 num.io.threads=2), '');
 	return;

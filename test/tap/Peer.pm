@@ -7,15 +7,15 @@ use IPC::Open2;
 use PostgreSQL::Test::Utils;
 use Test::More;
 
-our @EXPORT = qw(start_peer peer open_session said $THREADS);
+our @EXPORT = qw(start_peer peer peer_aside open_session said $THREADS);
 
-my ($from, $to);
+my ($from, $to, $program);
 
 # At those brokers, or with a mock cluster of its own. Says where they are.
 sub start_peer
 {
 	my $cc = (grep { -x } map { "$_/cc" } split /:/, $ENV{PATH})[0];
-	my $program = PostgreSQL::Test::Utils::tempdir() . '/kafka_peer';
+	$program = PostgreSQL::Test::Utils::tempdir() . '/kafka_peer';
 
 	plan skip_all => 'needs a C compiler' unless $cc;
 	system($cc, '-O1', '-o', $program, "$ENV{TESTDIR}/kafka_peer.c", '-lrdkafka') == 0 or die 'kafka_peer.c does not compile';
@@ -35,6 +35,17 @@ sub peer
 		die "$command: $answer" if $answer =~ /^failed/;
 	}
 	return $answer =~ s/\n//r;
+}
+
+# Gives one command to a second peer at those brokers. Returns a function that waits for its answer.
+sub peer_aside
+{
+	my ($brokers, $command) = @_;
+	my $pid = open2(my $answers, my $commands, $program, $brokers);
+
+	print {$commands} "$command\n";
+	close $commands;
+	return sub { my @lines = <$answers>; waitpid $pid, 0; return $lines[1] =~ s/\n//r; };
 }
 
 sub open_session

@@ -12,6 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/syscall.h>
+#include <time.h>
 #include <unistd.h>
 
 #include <librdkafka/rdkafka.h>
@@ -288,6 +289,15 @@ leaders(void)
 
 /* ---- records ---- */
 
+static double
+seconds(void)
+{
+	struct timespec now;
+
+	clock_gettime(CLOCK_MONOTONIC, &now);
+	return (double) now.tv_sec + (double) now.tv_nsec / 1e9;
+}
+
 static void
 flush(void)
 {
@@ -325,6 +335,58 @@ produce(void)
 			rd_kafka_poll(producer(), 10);
 	}
 	flush();
+}
+
+/* topic partitions first n [keys [rate]]: JSON of about 140 bytes for the numbers from `first` on.
+ * A record's id is its number modulo `keys`, and chooses its partition. `rate` is for a second. */
+static void
+produce_json(void)
+{
+	const char *topic = word();
+	const int partitions = number();
+	const long first = number();
+	const long n = number();
+	const long keys = number();
+	const long rate = number();
+	const double began = seconds();
+
+	for (long i = first; i < first + n; i++)
+	{
+		const long id = keys > 0 ? i % keys : i;
+		char key[24], value[256];
+		const size_t key_len = (size_t) sprintf(key, "%ld", id);
+		const size_t len = (size_t) sprintf(
+			value,
+			"{\"id\": %ld, \"version\": %ld, \"kind\": \"kind %ld\", \"amount\": %ld.%02ld, "
+			"\"at\": %lld, \"note\": \"order %ld of customer %ld\"}",
+			id, i, i % 7, i % 1000, i % 100, FIRST_TIME_MS + i, i, i * 7919 % 100000);
+
+		while (rate > 0 && (seconds() - began) * (double) rate < (double) (i - first))
+			rd_kafka_poll(producer(), 2);
+		while (rd_kafka_producev(producer(), RD_KAFKA_V_TOPIC(topic),
+								 RD_KAFKA_V_PARTITION((int) (id % partitions)),
+								 RD_KAFKA_V_KEY(key, key_len), RD_KAFKA_V_VALUE(value, len),
+								 RD_KAFKA_V_MSGFLAGS(RD_KAFKA_MSG_F_COPY),
+								 RD_KAFKA_V_END) == RD_KAFKA_RESP_ERR__QUEUE_FULL)
+			rd_kafka_poll(producer(), 10);
+	}
+	flush();
+}
+
+/* group topic partitions: the offsets that the group has */
+static void
+committed(void)
+{
+	rd_kafka_t *consumer = client(RD_KAFKA_CONSUMER, (const char *[]){"group.id", word(), NULL});
+	rd_kafka_topic_partition_list_t *list = rd_kafka_topic_partition_list_new(1);
+	const char *topic = word();
+
+	rd_kafka_topic_partition_list_add_range(list, topic, 0, number() - 1);
+	check(rd_kafka_committed(consumer, list, WAIT_MS));
+	for (int i = 0; i < list->cnt; i++)
+		printf("%s%lld", i > 0 ? "," : "", (long long) list->elems[i].offset);
+	rd_kafka_topic_partition_list_destroy(list);
+	rd_kafka_destroy(consumer);
 }
 
 /* topic: into partition 0 what is NULL, empty, or has headers */
@@ -476,7 +538,9 @@ static const struct
 	{"pid", pid},
 	{"create", create},
 	{"produce", produce},
+	{"produce_json", produce_json},
 	{"produce_odd", produce_odd},
+	{"committed", committed},
 	{"consume", consume},
 };
 

@@ -1,0 +1,38 @@
+# A fed table that leaves the catalog and comes back goes on at its offsets.
+use strict;
+use warnings;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Feeds qw(start_feeds sql send_to);
+use Peer;
+
+my ($node, $session) = start_feeds('comeback');
+my $servers = sql(q{SELECT string_agg(format('CREATE SERVER %I FOREIGN DATA WRAPPER bifang_fdw%s;', srvname, (SELECT ' OPTIONS (' ||
+	string_agg(format('%I %L', option_name, option_value), ', ') || ')' FROM pg_options_to_table(srvoptions))), ' ') FROM pg_foreign_server});
+my $topics = q{CREATE FOREIGN TABLE IF NOT EXISTS a_raw (partition int, "timestamp" timestamptz, key bytea, value bytea) SERVER k OPTIONS (topic 'a');
+	CREATE FOREIGN TABLE a_topic () INHERITS (a) SERVER k OPTIONS (topic 'a', value 'json', feeds_parent 'true');};
+my $recover = "CREATE EXTENSION bifang_fdw; $servers SELECT FROM bifang.recover('lake');";
+my $import = q{SELECT FROM bifang.adopt(); IMPORT FOREIGN SCHEMA public LIMIT TO (a) FROM SERVER lake INTO public;
+	ALTER FOREIGN TABLE a OPTIONS (ADD log_storage 'files');};
+my $ids = q{SELECT array_agg(id ORDER BY id) FROM a};
+
+sub ingest { my ($id) = @_; return send_to('a', [ undef, qq({"id": $id}) ]) . sql(q{SELECT FROM bifang.ingest('a')}); }
+
+peer('create a 1');
+sql("CREATE TABLE a (id int) USING bifang WITH (log_storage = 'files'); $topics");
+ingest(1);
+is(sql("DROP TABLE a CASCADE; SELECT FROM bifang.undrop_table('lake', 'public', 'a'); $import $topics $ids"), '{1}', 'after DROP TABLE');
+ingest(2);
+sql('DROP EXTENSION bifang_fdw CASCADE');
+unlike(($node->psql('postgres', $recover))[2], qr/WARNING/, 'DROP EXTENSION leaves the offsets');
+is(sql("$import $topics $ids"), '{1,2}', 'so that no record comes twice');
+
+ingest(3);
+sql(q{SELECT FROM bifang.flush('a')});
+ingest(4);
+sql(q{SELECT FROM bifang.settle('a'); ALTER EVENT TRIGGER bifang_on_drop_extension DISABLE; DROP EXTENSION bifang_fdw CASCADE});
+like(($node->psql('postgres', $recover))[2], qr/WARNING:  .* newer than the offsets.*can ingest 1 row again/s, 'a lost catalog leaves those of the last flush');
+
+$session->quit;
+$node->stop;
+done_testing();
