@@ -70,7 +70,7 @@ SELECT relname, line FROM (
 SELECT described FROM object WHERE about IS NULL UNION ALL SELECT format('column %s.%s', relname, attname) FROM view_column WHERE about IS NULL \g :uncommented
 SQL
 
-pages="docs/reference/options.md docs/reference/settings.md docs/reference/functions.md docs/reference/views.md src/options/README.md src/pg/catalog/TABLES.md"
+pages="docs/reference/options.md docs/reference/settings.md docs/reference/functions.md docs/reference/views.md src/options/README.md src/pg/catalog/rows/README.md"
 rc=0
 test/tools/reference.pl "$out" "$out" $pages || rc=1
 for page in $pages; do

@@ -32,7 +32,7 @@ $node->init;
 allow_mirrors($node);
 $node->append_conf('postgresql.conf', "shared_preload_libraries = bifang_fdw\nbifang.worker = off");
 $node->start;
-peer(map { "create $_ 1" } qw(clicks order_states orders parcels payments shipments));
+peer(map { "create $_ 1" } qw(clicks order_states orders payments shipments vehicles));
 
 my $catalog = RestCatalog->new(PostgreSQL::Test::Utils::tempdir());
 
