@@ -128,12 +128,13 @@ sub grouping
 	return is(sql("SELECT count(*) FROM $name"), $key ? 10_000_999 : 10_002_000, "$name: the waiting records count");
 }
 
-# The second million of records replaces half of the keys of the first.
+# The second million of records replaces half of the keys of the first. The time of parallel workers would not be counted.
 sub ingest
 {
 	my %cpu;
 	my $upsert = 'ON CONFLICT (id) DO UPDATE SET ' . join ', ', map { "$_ = excluded.$_" } qw(version kind amount at note);
 
+	sql('SET max_parallel_workers_per_gather = 0');
 	for my $round (qw(new half))
 	{
 		topic($round, 12);
@@ -152,7 +153,7 @@ sub ingest
 		my ($ingest, $scan, $sql) = map { quantile(0.5, @{ $cpu{$round}{$_} }) } qw(ingest scan upsert);
 		diag(sprintf 'ingest with a key, %s: %.2f CPU seconds, scan %.2f, upsert %.2f: ratio %.2f', $round, $ingest, $scan, $sql, $ingest / ($scan + $sql));
 	}
-	return;
+	return sql('RESET max_parallel_workers_per_gather');
 }
 
 sub memory

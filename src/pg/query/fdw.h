@@ -25,6 +25,8 @@ bifangAnalyzeForeignTable(Relation relation, AcquireSampleRowsFunc *func, BlockN
 extern void bifang_node_begin(ForeignScanState *node, int eflags, bool locks_rows);
 extern TupleTableSlot *bifangIterateForeignScan(ForeignScanState *node);
 extern void bifangReScanForeignScan(ForeignScanState *node);
+/* The custom scan of a feed's changes, whose values have the types of a lake table's columns. */
+#define BIFANG_CHANGES_SCAN "Bifang Changes"
 /* Marks a relation, once it has its size, as one over which the caller lays changes that only this
  * process has. The other function returns the scan of such a relation, and NULL for any other. */
 extern void bifang_plan_overlay(RelOptInfo *rel);

@@ -188,12 +188,15 @@ bad_row(BfValueDecoder *d, int32_t row, const BfError *why, BfError *err)
 	return BF_OK;
 }
 
+/* The member is searched for unless `found` has a node. */
 static BfStatus
-put_column(BfValueDecoder *d, const BfiMemberColumn *c, int32_t row, BfError *err)
+put_column(BfValueDecoder *d, const BfiMemberColumn *c, BfiPlace found, int32_t row, BfError *err)
 {
+	const BfStatus status =
+		found.node != NULL ? bfi_column_put_found(c, found, row, err) : bfi_column_put(c, row, err);
 	BfError why;
 
-	if (bfi_column_put(c, row, err) == BF_OK && judge_member(d, c, row, err) == BF_OK)
+	if (status == BF_OK && judge_member(d, c, row, err) == BF_OK)
 		return BF_OK;
 	if (bf_error_column(err, c->field->name) != BF_ERR_CORRUPT ||
 		d->spec->bad_members != BF_BAD_MEMBER_NULL)
@@ -208,7 +211,7 @@ static BfStatus
 put_columns(BfValueDecoder *d, int32_t row, BfError *err)
 {
 	for (const BfiMemberColumn *c = d->columns; c < d->columns + d->n_columns; c++)
-		BF_TRY(put_column(d, c, row, err));
+		BF_TRY(put_column(d, c, (BfiPlace){0}, row, err));
 	return judge_row(d, row, false, err);
 }
 
@@ -221,17 +224,18 @@ put_changed_row(BfValueDecoder *d, int32_t row, uint8_t *lacking, BfError *err)
 
 	for (const BfiMemberColumn *c = d->columns; c < d->columns + d->n_columns; c++)
 	{
+		BfiPlace found = {0};
 		bool lacks = false;
 
-		if (d->spec->changes->n_key_columns > 0 && bfi_event_lacks(c, &lacks, err) != BF_OK &&
-			err->code != BF_ERR_CORRUPT)
+		if (d->spec->changes->n_key_columns > 0 &&
+			bfi_event_lacks(c, &lacks, &found, err) != BF_OK && err->code != BF_ERR_CORRUPT)
 			return err->code;
 		lacking[c->vector - d->vectors] = lacks;
 		is_partial |= lacks;
 		if (lacks)
 			bf_fill_begin(c->vector, row, false);
 		else
-			BF_TRY(put_column(d, c, row, err));
+			BF_TRY(put_column(d, c, found, row, err));
 	}
 	if (d->report.judge != NULL)
 		d->report.judge->is_partial = is_partial;

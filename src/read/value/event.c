@@ -213,12 +213,13 @@ is_placeholder(const BfJsonNode *n)
 
 /* A path that leads into a value has no value either if that is the placeholder. */
 BfStatus
-bfi_event_lacks(const BfiMemberColumn *c, bool *lacks, BfError *err)
+bfi_event_lacks(const BfiMemberColumn *c, bool *lacks, BfiPlace *found, BfError *err)
 {
 	BfiPath prefix = c->path;
 	BfiPlace p = {0};
 
 	*lacks = false;
+	*found = p;
 	if (c->member->of_key || c->member->in_primary_key)
 		return BF_OK;
 	c->source->search.row_first = c->member->in_row;
@@ -228,5 +229,6 @@ bfi_event_lacks(const BfiMemberColumn *c, bool *lacks, BfError *err)
 		BF_TRY(bfi_path_find(c->source, &prefix, &p, err));
 		*lacks = p.node != c->source->changed && is_placeholder(p.node);
 	}
+	*found = p;
 	return BF_OK;
 }

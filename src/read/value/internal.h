@@ -323,6 +323,9 @@ extern void bfi_quote(BfView text, char out[BFI_QUOTE_BYTES]);
 extern bool bfi_wants_number(const BfField *f);
 /* From the row of its source. */
 extern BfStatus bfi_column_put(const BfiMemberColumn *c, int32_t row, BfError *err) BF_MUST_CHECK;
+/* The same, if the source's last search was for the column's member and has found `p`. */
+extern BfStatus
+bfi_column_put_found(const BfiMemberColumn *c, BfiPlace p, int32_t row, BfError *err) BF_MUST_CHECK;
 /* From a place in its source. */
 extern BfStatus
 bfi_column_put_at(const BfiMemberColumn *c, BfiPlace p, int32_t row, BfError *err) BF_MUST_CHECK;
@@ -349,8 +352,10 @@ typedef struct BfiEvents
 /* Begins a record. Sets the kind, and what the event tells of the order. */
 extern BfStatus
 bfi_event_read(BfiEvents *e, BfView key, BfView value, BfEvent *change, BfError *err) BF_MUST_CHECK;
-/* Does the event have Debezium's placeholder instead of the column's value? */
-extern BfStatus bfi_event_lacks(const BfiMemberColumn *c, bool *lacks, BfError *err) BF_MUST_CHECK;
+/* Does the event have Debezium's placeholder instead of the column's value? If that has
+ * searched for the column's member, *found is the result; otherwise it has no node. */
+extern BfStatus
+bfi_event_lacks(const BfiMemberColumn *c, bool *lacks, BfiPlace *found, BfError *err) BF_MUST_CHECK;
 
 static inline bool
 bfi_is_key_in_value(const BfiMemberColumn *c)

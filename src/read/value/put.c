@@ -428,6 +428,14 @@ bfi_column_put(const BfiMemberColumn *c, int32_t row, BfError *err)
 	}
 	s->search.row_first = c->member->in_row;
 	BF_TRY(bfi_path_find(s, &c->path, &p, err));
+	return bfi_column_put_found(c, p, row, err);
+}
+
+BfStatus
+bfi_column_put_found(const BfiMemberColumn *c, BfiPlace p, int32_t row, BfError *err)
+{
+	const BfiSource *s = c->source;
+
 	if (s->search.met_hidden && c->member->is_named)
 		doubt(c, BF_DOUBT_HIDDEN);
 	if (p.node == s->top && s->payload != NULL && wants_payload(c))

@@ -10,6 +10,9 @@
  *   ... without a key  writes its rows into the table
  *
  * So no change of a key reaches the table before the last one, and memory never changes a result.
+ *
+ * A delta that inserts by a statement begins as a journal (journal.h). It moves the changes into
+ * entries once one of them lacks columns, or the journal is full.
  */
 #include "pg/dml/apply/delta.h"
 
@@ -22,6 +25,7 @@
 #include "utils/wait_event.h"
 
 #include "pg/dml/apply/insert.h"
+#include "pg/dml/apply/journal.h"
 #include "pg/dml/apply/key_values.h"
 #include "pg/dml/apply/places.h"
 #include "pg/dml/apply/writer.h"
@@ -87,6 +91,7 @@ struct BifangDelta
 	File file; /* negative: no row was written to a file */
 	off_t file_bytes;
 	BifangPlaces *replaced; /* NULL: they were not searched yet */
+	BifangJournal *journal; /* has all changes; NULL: the entries have them */
 	BifangSpill *spill;		/* NULL: all entries are in memory */
 	MemoryContextCallback at_end;
 };
@@ -139,6 +144,8 @@ bifang_delta_new(const BifangDeltaSpec *spec)
 	d->at_end = (MemoryContextCallback){.func = close_file, .arg = d};
 	MemoryContextRegisterResetCallback(CurrentMemoryContext, &d->at_end);
 	clear(d);
+	if (spec->inserts_by_statement && d->keys.n > 0)
+		d->journal = bifang_journal_new(&d->keys, desc);
 	return d;
 }
 
@@ -212,14 +219,14 @@ load_row(BifangDelta *d, const BifangDeltaEntry *e)
 	ExecStoreVirtualTuple(d->row);
 }
 
-/* Loads the entry's key into d->row, whose other columns are NULL. */
+/* Loads a key into d->row, whose other columns are NULL. */
 static void
-load_key(BifangDelta *d, const BifangDeltaEntry *e)
+load_key(BifangDelta *d, const Datum *key)
 {
 	ExecStoreAllNullTuple(d->row);
 	for (int i = 0; i < d->keys.n; i++)
 	{
-		d->row->tts_values[d->keys.attnums[i] - 1] = e->key[i];
+		d->row->tts_values[d->keys.attnums[i] - 1] = key[i];
 		d->row->tts_isnull[d->keys.attnums[i] - 1] = false;
 	}
 }
@@ -328,7 +335,7 @@ spill_entry(BifangDelta *d, const BifangDeltaEntry *e)
 	head.n_unchanged = (AttrNumber) bms_num_members(e->lack.unchanged);
 	if (head.is_deleted)
 	{
-		load_key(d, e);
+		load_key(d, e->key);
 		tuple = ExecCopySlotMinimalTuple(d->row);
 	}
 	initStringInfo(&record);
@@ -488,12 +495,6 @@ complete_row(BifangDelta *d, const BifangDeltaEntry *e, const Bitmapset *attnums
 							   bifang_row_key_describe(&d->keys, e->key));
 }
 
-static bool
-is_other_partition(const BifangDeltaEntry *e, BifangDeltaSource source)
-{
-	return e->source.origin == source.origin && e->source.partition != source.partition;
-}
-
 /* Takes columns from the previous change of `key`. */
 static Lack
 inherit_columns(BifangDelta *d, BifangDeltaSource source, const Datum *key,
@@ -504,12 +505,13 @@ inherit_columns(BifangDelta *d, BifangDeltaSource source, const Datum *key,
 
 	if (previous == NULL)
 		return lack;
-	lack.time = is_other_partition(previous, source) ? previous->source.time : previous->lack.time;
+	lack.time = bifang_is_other_partition(previous->source, source) ? previous->source.time
+																	: previous->lack.time;
 	if (previous->row_bytes == 0)
 		return lack;
 	load_row(d, previous);
 	copy_columns(row, d->row, unchanged);
-	if (!is_other_partition(previous, source))
+	if (!bifang_is_other_partition(previous->source, source))
 		lack.columns = bms_intersect(unchanged, previous->lack.columns);
 	lack.unchanged = bms_intersect(unchanged, previous->lack.unchanged);
 	lack.is_orphan = previous->lack.is_orphan;
@@ -552,11 +554,9 @@ lend_columns(BifangDelta *d, BifangDeltaEntry *e, BifangDeltaSource source,
 static bool
 is_outdated(const BifangDeltaEntry *e, BifangDeltaSource source)
 {
-	return e != NULL && is_other_partition(e, source) && source.time < e->source.time;
+	return e != NULL && bifang_change_stays(e->source, source);
 }
 
-/* An entry's time never falls, so more changes from its partition do not give the key to another.
- */
 static void
 set_entry(BifangDelta *d, BifangDeltaSource source, const Datum *key, TupleTableSlot *row,
 		  Lack lack)
@@ -567,8 +567,8 @@ set_entry(BifangDelta *d, BifangDeltaSource source, const Datum *key, TupleTable
 		return;
 	if (e == NULL)
 		e = add_entry(d, key);
-	else if (e->source.origin == source.origin)
-		source.time = Max(source.time, e->source.time);
+	else
+		source = bifang_change_succeeds(e->source, source);
 	e->source = source;
 	store_row(d, e, row, lack);
 }
@@ -590,16 +590,67 @@ end_change(BifangDelta *d, MemoryContext caller)
 				 errhint("Call bifang.ingest(), or use FROM ONLY to read the ingested rows.")));
 }
 
+static void
+take_from_journal(void *arg, BifangDeltaSource source, const Datum *key, TupleTableSlot *row)
+{
+	BifangDelta *d = arg;
+	MemoryContext caller = begin_row(d);
+
+	set_entry(d, source, key, row, (Lack){0});
+	end_change(d, caller);
+}
+
+static void
+drop_journal(BifangDelta *d)
+{
+	if (d->journal != NULL)
+		bifang_journal_free(d->journal);
+	d->journal = NULL;
+}
+
+static void
+leave_journal(BifangDelta *d)
+{
+	if (d->journal == NULL)
+		return;
+	bifang_journal_visit_rows(d->journal, take_from_journal, d);
+	bifang_journal_visit_deletes(d->journal, take_from_journal, d);
+	drop_journal(d);
+}
+
+/* `keyed` has the key. Returns false if the delta has no journal. */
+static bool
+add_to_journal(BifangDelta *d, BifangDeltaSource source, TupleTableSlot *keyed, bool is_delete)
+{
+	MemoryContext caller;
+	bool has_room;
+
+	if (d->journal == NULL)
+		return false;
+	caller = begin_row(d);
+	bifang_row_key_of(&d->keys, keyed, d->key);
+	has_room = bifang_journal_add(d->journal, source, d->key, is_delete ? NULL : keyed);
+	MemoryContextSwitchTo(caller);
+	if (!has_room)
+		leave_journal(d);
+	return true;
+}
+
 void
 bifang_delta_put(BifangDelta *d, BifangDeltaSource source, TupleTableSlot *row,
 				 const Bitmapset *unchanged, TupleTableSlot *old_key)
 {
-	MemoryContext caller = begin_row(d);
+	MemoryContext caller;
 	bool moves = false;
 	BifangDeltaEntry *e;
 	Lack lack = {0};
 
 	Assert(TTS_IS_VIRTUAL(row) && (d->keys.n > 0 || bms_is_empty(unchanged)));
+	if (old_key != NULL || !bms_is_empty(unchanged))
+		leave_journal(d);
+	if (add_to_journal(d, source, row, false))
+		return;
+	caller = begin_row(d);
 	bifang_row_key_of(&d->keys, row, d->key);
 	if (old_key != NULL)
 	{
@@ -623,9 +674,12 @@ bifang_delta_put(BifangDelta *d, BifangDeltaSource source, TupleTableSlot *row,
 void
 bifang_delta_delete(BifangDelta *d, BifangDeltaSource source, TupleTableSlot *key)
 {
-	MemoryContext caller = begin_row(d);
+	MemoryContext caller;
 
 	Assert(d->keys.n > 0);
+	if (add_to_journal(d, source, key, true))
+		return;
+	caller = begin_row(d);
 	bifang_row_key_of(&d->keys, key, d->key);
 	set_entry(d, source, d->key, NULL, (Lack){0});
 	end_change(d, caller);
@@ -636,6 +690,7 @@ bifang_delta_truncate(BifangDelta *d)
 {
 	clear(d);
 	drop_spill(d);
+	drop_journal(d);
 	d->truncated = true;
 }
 
@@ -649,6 +704,7 @@ bifang_delta_has_elsewhere(BifangDelta *d, int32 partition, TupleTableSlot *row)
 	for (int i = 0; i < d->keys.n; i++)
 		if (slot_attisnull(row, d->keys.attnums[i]))
 			return false;
+	leave_journal(d);
 	caller = begin_row(d);
 	bifang_row_key_of(&d->keys, row, d->key);
 	e = find_entry(d, d->key);
@@ -709,7 +765,7 @@ write_entry(BifangDelta *d, BifangRowWriter *w, const BifangDeltaEntry *e)
 		bifang_row_writer_put(w, d->row);
 		return;
 	}
-	load_key(d, e);
+	load_key(d, e->key);
 	bifang_row_writer_delete(w, d->row);
 }
 
@@ -759,10 +815,48 @@ fill_from_spill(BifangDelta *d)
 	}
 }
 
+typedef struct Deleting
+{
+	BifangDelta *delta;
+	BifangRowWriter *writer; /* NULL before the first delete */
+} Deleting;
+
+static void
+write_delete(void *arg, BifangDeltaSource source, const Datum *key, TupleTableSlot *row)
+{
+	Deleting *deleting = arg;
+	BifangDelta *d = deleting->delta;
+	MemoryContext caller;
+
+	if (deleting->writer == NULL)
+		deleting->writer =
+			bifang_row_writer_begin(d->spec.table, d->spec.rules, BIFANG_WRITING_CHANGES);
+	caller = begin_row(d);
+	load_key(d, key);
+	bifang_row_writer_delete(deleting->writer, d->row);
+	MemoryContextSwitchTo(caller);
+}
+
+static void
+write_journal(BifangDelta *d)
+{
+	Deleting deleting = {d};
+	Tuplestorestate *rows;
+
+	bifang_journal_visit_deletes(d->journal, write_delete, &deleting);
+	if (deleting.writer != NULL)
+		bifang_row_writer_end(deleting.writer);
+	rows = bifang_journal_take_rows(d->journal);
+	drop_journal(d);
+	bifang_insert_stored_rows(d->spec.table, rows);
+}
+
 void
 bifang_delta_write(BifangDelta *d)
 {
 	Assert(d->spec.snap == NULL);
+	if (d->journal != NULL)
+		write_journal(d);
 	if (d->truncated)
 		bifang_delete_all_rows(d->spec.table, d->spec.rules);
 	for (fill_from_spill(d); d->first != NULL; fill_from_spill(d))

@@ -16,6 +16,7 @@
 #include "executor/tuptable.h"
 #include "utils/snapshot.h"
 
+#include "pg/dml/apply/change_source.h"
 #include "pg/table/write/modify.h"
 
 typedef struct BifangDelta BifangDelta;
@@ -39,16 +40,6 @@ typedef struct BifangDeltaSpec
 	void (*row_is_missing)(void *arg, int32 origin, const char *key);
 	void *arg;
 } BifangDeltaSpec;
-
-/* Where a change comes from. If a key has changes in several partitions of an origin, the
- * partition with the latest time counts. In all other cases the change that is added last counts.
- */
-typedef struct BifangDeltaSource
-{
-	int32 origin;
-	int32 partition;
-	int64 time;
-} BifangDeltaSource;
 
 /*
  * Creates an empty delta (the last change of each key). It lives as long as the current memory

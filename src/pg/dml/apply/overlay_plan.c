@@ -199,7 +199,7 @@ rescan_feed(CustomScanState *node)
 	ExecScanReScan(&node->ss);
 }
 
-static const CustomExecMethods exec_methods = {.CustomName = "Bifang Changes",
+static const CustomExecMethods exec_methods = {.CustomName = BIFANG_CHANGES_SCAN,
 											   .BeginCustomScan = begin_feed_scan,
 											   .ExecCustomScan = exec_feed_scan,
 											   .EndCustomScan = end_feed_scan,
@@ -214,7 +214,7 @@ create_state(CustomScan *plan)
 	return (Node *) s;
 }
 
-static const CustomScanMethods scan_methods = {"Bifang Changes", create_state};
+static const CustomScanMethods scan_methods = {BIFANG_CHANGES_SCAN, create_state};
 
 /* ---- a feed's side: planner ---- */
 
@@ -235,7 +235,7 @@ plan_feed_scan(PlannerInfo *root, RelOptInfo *rel, CustomPath *path, List *tlist
 	return &plan->scan.plan;
 }
 
-static const CustomPathMethods path_methods = {.CustomName = "Bifang Changes",
+static const CustomPathMethods path_methods = {.CustomName = BIFANG_CHANGES_SCAN,
 											   .PlanCustomPath = plan_feed_scan};
 
 static void

@@ -5,6 +5,7 @@ use MIME::Base64 qw(encode_base64);
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Feeds qw(start_feeds sql fed send_to rows becomes event);
+use Peer;
 use Mirrors qw(difference_query);
 
 my (undef, $session) = start_feeds('change_feeds');
@@ -144,6 +145,15 @@ for my $step (q{bifang.ingest('g', 1400)}, q{bifang.flush('g')})
 		INSERT INTO g_raw (key, value) SELECT id::text::bytea, ('{"id": ' || id || ', "doc": "' || doc || '"}')::bytea FROM new ORDER BY n});
 	like(sql(join ';', difference_query('g_twin', 'g'), "SELECT FROM $step", difference_query('g_twin', 'g')), qr/^(\d{3,}\|0\|0)\n\1$/, "before and after $step");
 }
+
+# 30,000 keys fit the journal of a delta only with the larger memory.
+fed('many', 4, 'id int, version int', 'id', q{, value 'json'});
+peer('produce_json many 4 0 100');
+send_to('many', [ 0, undef, 0 ], [ 5, undef, 1 ]);
+peer('produce_json many 4 5 45000 30000');
+send_to('many', [ 6, undef, 2 ]);
+is(sql("BEGIN; SET LOCAL maintenance_work_mem = '$_'; SELECT FROM bifang.ingest('many'); SELECT count(*), sum(version) FROM ONLY many; ROLLBACK"),
+	'29999|900104994', "rows that replace and delete others, with $_") for qw(1MB 64MB);
 
 $session->quit;
 done_testing();

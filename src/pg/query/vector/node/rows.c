@@ -7,6 +7,7 @@
 #include "utils/memutils.h"
 
 #include "engine/operator/rows.h"
+#include "pg/query/fdw.h"
 #include "pg/server/lists.h"
 
 typedef struct Supply
@@ -79,7 +80,8 @@ has_declared_scales(Plan *plan)
 {
 	if (IsA(plan, FunctionScan) || IsA(plan, TableFuncScan) || IsA(plan, CteScan) ||
 		IsA(plan, WorkTableScan) || (IsA(plan, ForeignScan) && !bifang_plan_is_our_scan(plan)) ||
-		(IsA(plan, CustomScan) && bifang_substitute_of(plan) == NULL))
+		(IsA(plan, CustomScan) && bifang_substitute_of(plan) == NULL &&
+		 strcmp(((CustomScan *) plan)->methods->CustomName, BIFANG_CHANGES_SCAN) != 0))
 		return false;
 	bifang_foreach (Plan *, input, bifang_plan_inputs(plan))
 		if (!has_declared_scales(*input))
