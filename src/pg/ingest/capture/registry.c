@@ -88,7 +88,7 @@ static const Size mirror_offsets[] = {MIRROR(schema),
 									  MIRROR(check.shape),
 									  MIRROR(check.snapshot),
 									  MIRROR(check.sequence),
-									  MIRROR(check.differs),
+									  MIRROR(check.differences),
 									  MIRROR(check.probation),
 									  MIRROR(check.missing)};
 static const BifangFields mirror_fields = {"schema_mirror_table", sizeof(BifangMirror), MIRROR(row),

@@ -68,7 +68,7 @@ typedef struct BifangMirrorCheck
 	int64 shape;			 /* a hash of the source's definition; 0: another check is wanted */
 	int64 snapshot;			 /* the id of the lake table's snapshot; -1: it had none */
 	int64 sequence;			 /* that snapshot's sequence number */
-	bool differs;			 /* the rows differ, and are not copied again */
+	int64 differences;		 /* the rows that differ, and are not copied again */
 	int32 probation;		 /* checks that must pass before another difference gets a copy */
 	List *missing; /* names (String) of the source's columns that the mirror should have too */
 } BifangMirrorCheck;

@@ -60,7 +60,7 @@ static const Size offsets[] = {AT(mirror.target),
 							   AT(mirror.check.shape),
 							   AT(mirror.check.snapshot),
 							   AT(mirror.check.sequence),
-							   AT(mirror.check.differs),
+							   AT(mirror.check.differences),
 							   AT(mirror.check.probation),
 							   AT(mirror.check.missing)};
 static const BifangFields fields = {"mirror", sizeof(Row), AT(set.row), lengthof(offsets), offsets};

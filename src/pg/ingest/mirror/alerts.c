@@ -5,7 +5,7 @@
  *
  *   differs   the source has rows or columns that the mirror lacks, or the other way round
  *   stale     a view uses a table or column that has no source, or that was renamed and whose
- *             former name another one has taken
+ *             former name another one has taken; a single mirror counts as a view of its source
  *
  * The catalog does not remember names, so BifangMirror.former_names has pairs of a former and a
  * present name in the source. The present name "" stands for the table.
@@ -79,7 +79,8 @@ bifang_alerts_note_renames(BifangMirror *m, const BfSourceShape *now)
 			bifang_views_using(m->target, c->target) != NIL)
 			names = add_pair(names, was->name, c->name);
 	}
-	if (strcmp(old->name, now->name) != 0 && bifang_views_using(m->target, 0) != NIL)
+	if (strcmp(old->name, now->name) != 0 &&
+		(!OidIsValid(m->schema) || bifang_views_using(m->target, 0) != NIL))
 		names = add_pair(names, old->name, THE_TABLE);
 	m->is_changed |= !equal(names, m->former_names);
 	m->former_names = names;
@@ -154,7 +155,14 @@ add_taken_names(List *causes, const BifangMirror *m, const BfSourceShape *shape)
 		const BfSourceColumn *c = bf_shape_column_named(shape, present);
 		const BfSourceColumn *taker = bf_shape_column_named(shape, former);
 
-		if (strcmp(present, THE_TABLE) == 0 && is_table_name_taken(m, former))
+		if (strcmp(present, THE_TABLE) == 0 && !OidIsValid(m->schema) &&
+			is_table_name_taken(m, former))
+			causes = add_cause(
+				causes, "stale",
+				psprintf("another table has taken the former name \"%s\" of the mirror's source",
+						 former),
+				"Create the mirror again for that table, or call bifang.acknowledge().");
+		else if (strcmp(present, THE_TABLE) == 0 && is_table_name_taken(m, former))
 			causes = add_views(
 				causes, m, 0, psprintf("whose former name \"%s\" another table has taken", former));
 		else if (c != NULL && c->target > 0 && taker != NULL && taker != c && !m->has.by_names)
@@ -165,21 +173,36 @@ add_taken_names(List *causes, const BifangMirror *m, const BfSourceShape *shape)
 	return causes;
 }
 
+/* Without further checks, the result of the last one could never end. */
+static bool
+has_checks(Oid target)
+{
+	BifangOptions o;
+
+	bifang_options_get(target, &o);
+	return o.verify_interval > 0;
+}
+
 static List *
 add_differences(List *causes, const BifangMirror *m, const BfSourceShape *shape)
 {
 	const BifangMirrorSet *set =
 		m->check.missing != NIL && OidIsValid(m->schema) ? bifang_set_of_schema(m->schema) : NULL;
+	const bool is_checked =
+		(m->check.differences > 0 || m->check.missing != NIL) && has_checks(m->target);
 
-	if (m->check.differs)
-		causes = add_cause(causes, "differs", "the mirror's rows differ from those of its source",
-						   "bifang.verify_mirror() lists them, and bifang.reload_mirror() copies "
-						   "the source again.");
+	if (is_checked && m->check.differences > 0)
+		causes =
+			add_cause(causes, "differs",
+					  psprintf("the mirror differs from its source in " INT64_FORMAT " of its rows",
+							   m->check.differences),
+					  "bifang.verify_mirror() lists them, and bifang.reload_mirror() copies "
+					  "the source again.");
 	if (shape->has_heirs)
 		causes = add_cause(causes, "differs",
 						   "the mirror lacks the rows of the tables that inherit from its source",
 						   "Mirror those tables too, and call bifang.acknowledge().");
-	bifang_foreach (String, name, m->check.missing)
+	bifang_foreach (String, name, is_checked ? m->check.missing : NIL)
 		if (set == NULL || !bifang_is_excluded(set, m->name, strVal(name)))
 			causes =
 				add_cause(causes, "differs",
@@ -238,8 +261,11 @@ bifang_mirror_alert(Oid target)
 void
 bifang_alerts_forget_ended(BifangMirror *m)
 {
-	if (m->acknowledged != NIL)
+	const int before = list_length(m->acknowledged);
+
+	if (before > 0)
 		m->acknowledged = list_intersection(m->acknowledged, messages_of(causes_of(m)));
+	m->is_changed |= list_length(m->acknowledged) != before;
 }
 
 int

@@ -159,7 +159,7 @@ record(const Checking *c, BifangMirrorSet *set, BifangMirror *m, TimestampTz beg
 		m->check.probation = Max(last.probation - 1, 0);
 	}
 	else if (last.probation > 0 || c->takes_writes || m->has.kept != NULL)
-		m->check.differs = true;
+		m->check.differences = c->comparison.n_differences;
 	else
 		repair(c, set, m);
 	bifang_alerts_forget_ended(m);
@@ -210,6 +210,14 @@ end_watch(void *arg)
 }
 
 /* The rounds of the mirror report a source that is down, or that the mirror cannot follow. */
+static bool
+only_postpones(const ErrorData *error)
+{
+	return error->sqlerrcode == ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE ||
+		   (bifang_error_is_transient(error) &&
+			error->sqlerrcode != ERRCODE_T_R_SERIALIZATION_FAILURE);
+}
+
 bool
 bifang_mirror_check_job(Oid target, int64 table_id)
 {
@@ -222,8 +230,7 @@ bifang_mirror_check_job(Oid target, int64 table_id)
 	error = bifang_attempt(check, &c);
 	end_watch(NULL);
 	CHECK_FOR_INTERRUPTS();
-	if (error != NULL && !bifang_error_is_transient(error) &&
-		error->sqlerrcode != ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE)
+	if (error != NULL && !only_postpones(error))
 		ReThrowError(error);
 	return error == NULL && c.is_done;
 }

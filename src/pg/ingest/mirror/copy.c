@@ -345,15 +345,16 @@ bifang_copy_record(const BifangCopy *c, const BifangMirrorSet *set, BifangMirror
 	bifang_mirror_set_state(set, m, BIFANG_MIRROR_WAITING);
 	bifang_writers_note_types(c->run, m, c->plan->shape);
 	bifang_alerts_note_renames(m, c->plan->shape);
-	if (m->check.differs && m->has.pending == NIL)
+	if (m->check.differences > 0 && m->has.pending == NIL)
 	{
-		m->check.differs = false;
+		m->check.differences = 0;
 		m->check.shape = 0;
 	}
 	bifang_mirror_set_shape(m, c->plan->shape);
 	m->has.left_out = list_union(c->plan->left_out, m->has.left_out);
 	m->has.kept = c->plan->kept;
 	m->has.fields = c->plan->fields;
+	bifang_alerts_forget_ended(m);
 	m->has.pending = NIL;
 	m->has.copied_under = c->snapshot;
 	m->has.copied = c->leaves;

@@ -211,6 +211,7 @@ record(const Following *f)
 	m->has.fields = f->plan->fields;
 	m->has.pending = f->leaves.pending;
 	m->has.copied_under = m->has.copied = NIL;
+	bifang_alerts_forget_ended(m);
 	f->run->rows += f->replay.n_changes;
 	if (f->is_outdated)
 		bifang_mirror_set_state(f->run->set, m, BIFANG_MIRROR_OUTDATED);

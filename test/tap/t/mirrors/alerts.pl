@@ -101,6 +101,11 @@ sub single
 	sql('CREATE VIEW counts AS SELECT n FROM single; ALTER TABLE heap RENAME n TO n_old; ALTER TABLE heap ADD n int');
 	like(sql("SELECT FROM bifang.ingest('single'); $lag"), qr/\Asingle\|stale\|view\ public.counts\ uses\ column\ "n_old"/x, 'a single mirror has alerts too');
 	is(acknowledge('single') . sql("SELECT FROM bifang.ingest('single'); $lag"), 1, 'and keeps their acknowledgement');
+	sql(q{ALTER TABLE heap RENAME n TO other; SELECT FROM bifang.ingest('single')});
+	sql('ALTER TABLE heap ADD n int');
+	like(sql("SELECT FROM bifang.ingest('single'); $lag"), qr/\Asingle\|stale/x, 'until the cause has ended, and comes again');
+	sql(q{DROP VIEW counts; ALTER TABLE heap RENAME TO heap_old; SELECT FROM bifang.ingest('single'); CREATE TABLE heap (LIKE heap_old INCLUDING ALL)});
+	like(sql("SELECT FROM bifang.ingest('single'); $lag"), qr/\Asingle\|stale\|another\ table\ has\ taken/x, 'a swap in two steps needs no view for its alert');
 	return like(acknowledge('t'), qr/^42809/x, 'another table has none to acknowledge');
 }
 

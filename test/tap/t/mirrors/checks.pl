@@ -112,6 +112,8 @@ ok(is_verified_after('single', sub { sql(q{ALTER SERVER lake OPTIONS (verify_int
 sql('INSERT INTO single VALUES (2)');
 ok(lag_has('single', q{alert = 'differs'}), 'which takes writes, and so gets an alert');
 is(sql(q{SELECT count(*) FROM single; SELECT bifang.acknowledge('single'); SELECT count(alert) FROM bifang.lag WHERE table_name = 'single'}), "2\n1\n0", 'but no copy');
+sql('INSERT INTO single VALUES (3)');
+ok(lag_has('single', q{problem ~ 'in 2 of its rows'}), 'a further difference is a new cause');
 sql(q{ALTER FOREIGN TABLE single OPTIONS (read_only 'true')});
 ok(await('SELECT count(*) = 1 FROM single'), 'once it is read-only, it is copied again');
 
