@@ -3,9 +3,11 @@
  */
 #include "pg/catalog/consumers.h"
 
+#include "access/heapam.h"
 #include "access/xact.h"
 #include "catalog/pg_class.h"
 #include "miscadmin.h"
+#include "storage/bufmgr.h"
 #include "utils/acl.h"
 #include "utils/lsyscache.h"
 
@@ -108,15 +110,37 @@ bifang_consumer_get(Oid relid, int64 table_id, const char *name, Snapshot snap)
 	return c;
 }
 
-/* A row that this transaction has replaced already must not be locked. */
+static bool
+is_written_here(const BifangConsumer *c)
+{
+	Relation rel = bifang_rows_open(fields.table, AccessShareLock);
+	HeapTupleData tuple = {.t_self = c->row};
+	bool is_own = false;
+	Buffer buffer;
+
+	if (heap_fetch(rel, SnapshotAny, &tuple, &buffer, false))
+	{
+		is_own = TransactionIdIsCurrentTransactionId(HeapTupleHeaderGetXmin(tuple.t_data));
+		ReleaseBuffer(buffer);
+	}
+	table_close(rel, NoLock);
+	return is_own;
+}
+
+/* A statement's second read would lack the changes that the first one's WHERE has discarded. */
 bool
 bifang_consumer_take(const BifangConsumer *c)
 {
 	BifangConsumer *latest = bifang_consumer_find(c->table_id, c->name, NULL);
 	ItemPointerData seen = c->row;
 
-	return latest != NULL && ItemPointerEquals(&latest->row, &seen) &&
-		   bifang_fields_take(&fields, c, true);
+	if (latest != NULL && ItemPointerEquals(&latest->row, &seen))
+		return bifang_fields_take(&fields, c, true);
+	if (latest != NULL && is_written_here(latest))
+		ereport(ERROR, (errcode(ERRCODE_OBJECT_IN_USE),
+						errmsg("consumer \"%s\" was already read in this statement", c->name),
+						errhint("Call bifang.consume() once, in a WITH, and use its rows twice.")));
+	return false;
 }
 
 void

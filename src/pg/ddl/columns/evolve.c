@@ -27,6 +27,7 @@
 #include "utils/lsyscache.h"
 
 #include "iceberg/commit/change_list.h"
+#include "pg/catalog/consumers.h"
 #include "pg/catalog/key/key.h"
 #include "pg/ddl/columns/constraints.h"
 #include "pg/ddl/columns/repeated.h"
@@ -284,6 +285,10 @@ check_added(Alteration *a, BfArena *arena, int i, const char *column)
 		!bifang_default_of_column(arena, (const AlterTableStmt *) a->command, a->now->relid,
 								  (AttrNumber) (i + 1), a->t.ice->metadata, field);
 
+	/* A consumer would not notice that its rows have changed, unless they are written again. */
+	if (field->has_default && bifang_consumers(a->t.row.id, NULL) != NIL &&
+		bifang_has_any_row(a->now->relid))
+		a->needs_values = true;
 	field->required =
 		field->required && (field->has_default || bifang_field_is_in_all_files(&a->t, 0));
 	if (field->has_default || (!needs_values && !now->not_null && !is_domain(now->typid)) ||

@@ -42,8 +42,8 @@ is(sql(q{SELECT change, weight, (data).id + 1, (data).v FROM bifang.consume(NULL
 is(sql('BEGIN; INSERT INTO a VALUES (4); SAVEPOINT s; ' . read_of('a') . '; ROLLBACK TO s; ' . read_of('a') . '; ROLLBACK; INSERT INTO a VALUES (5)') . '/' . consume('a'),
 	"1(4,)\n1(4,)/1(5,)", "a transaction's own rows count as long as it does");
 is(sql(q{SET bifang.as_of_timestamp = '2000-01-01'; } . read_of('a') . '; RESET bifang.as_of_timestamp'), q{}, 'settings of time travel do not apply');
-is(sql(q{UPDATE a SET v = 'y' WHERE id = 5; SELECT count(*) FROM (SELECT bifang.consume(NULL::a, 'c') UNION ALL SELECT bifang.consume(NULL::a, 'c')) u}), 2,
-	'a statement that reads twice gets the changes once');
+like(sql(q{UPDATE a SET v = 'y' WHERE id = 5; SELECT count(*) FROM (SELECT bifang.consume(NULL::a, 'c') UNION ALL SELECT bifang.consume(NULL::a, 'c')) u;
+	SELECT count(*) FROM bifang.consume(NULL::a, 'c')}), qr/^2\n55006/, 'a statement that reads twice fails, and takes nothing');
 
 sql(q{CREATE FOREIGN TABLE b (j json, n numeric, entry bigint OPTIONS (meta 'entry')) SERVER lake; INSERT INTO b (j, n) VALUES ('1', 1.0), ('1', 1.0), ('1', 1.0)});
 create('b', ', existing_rows => false');
@@ -165,6 +165,9 @@ like(alerts('left_alone') . consume('left_alone'), qr/^lost\|lost\|t55000: chang
 is(sql(q{SELECT FROM bifang.drop_consumer('left_alone', 'c')}) . create('left_alone') . sql(q{SELECT count(*) FROM bifang.consume(NULL::left_alone, 'c')}) . alerts('left_alone'),
 	'15||', 'and begins again');
 like((outcome($node, 'ALTER TABLE left_alone ADD d int DEFAULT 1'))[2] . alerts('left_alone'), qr/WARNING:  consumer "c".*lost\|lost\|t$/s, 'a rewrite warns of the consumers that it loses');
+sql(q{CREATE TABLE v3 (id int) USING bifang; SELECT bifang.set_property('v3', 'format-version', '3'); INSERT INTO v3 VALUES (1);
+	SELECT bifang.create_consumer('v3', 'c', false)});
+like((outcome($node, 'ALTER TABLE v3 ADD d int DEFAULT 1'))[2] . alerts('v3') . sql('TABLE v3'), qr/WARNING:  consumer "c".*lost\|lost\|t1\|1$/s, 'also a default of format version 3');
 my $warehouse = PostgreSQL::Test::Utils::tempdir();
 like((outcome($node, "ALTER SERVER lake OPTIONS (warehouse '$warehouse'); SELECT bifang.move_to_warehouse('idle')"))[2] . alerts('idle') . consume('idle'),
 	qr/WARNING:  consumer "c".*lost\|lost\|t55000/s, 'and so does a move');
