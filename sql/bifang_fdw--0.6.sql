@@ -657,9 +657,10 @@ SELECT pg_catalog.pg_extension_config_dump('bifang.feed_state', '');
 CREATE TABLE bifang.feed_statement (
 	topic regclass PRIMARY KEY,
 	target regclass NOT NULL,
-	author regrole NOT NULL,
+	author text NOT NULL,
 	statement text NOT NULL,
-	settings text[] NOT NULL
+	settings text[] NOT NULL,
+	columns text[]
 ) USING heap;
 CREATE INDEX feed_statement_target_idx ON bifang.feed_statement (target);
 COMMENT ON TABLE bifang.feed_statement IS 'The statements by which topics feed lake tables.';
@@ -738,7 +739,7 @@ CREATE TABLE bifang.mirror (
 	checked_shape bigint,
 	checked_snapshot bigint,
 	checked_sequence bigint,
-	differs boolean,
+	differences bigint,
 	probation integer,
 	missing_columns text[]
 ) USING heap;
@@ -828,7 +829,7 @@ CREATE TABLE bifang.schema_mirror_table (
 	checked_shape bigint,
 	checked_snapshot bigint,
 	checked_sequence bigint,
-	differs boolean,
+	differences bigint,
 	probation integer,
 	missing_columns text[]
 ) USING heap;
@@ -2053,11 +2054,12 @@ SELECT f.foreign_table, f.feed, o.option_value AS topic, f.statement, f.author,
 	coalesce(s.held, '{}') AS held_partitions,
 	CASE WHEN s.difference IS NULL THEN s.verified_at END AS verified_at
 FROM (
-	SELECT i.inhparent::regclass AS foreign_table, i.inhrelid::regclass AS feed, NULL::text AS statement, NULL::regrole AS author
+	SELECT i.inhparent::regclass AS foreign_table, i.inhrelid::regclass AS feed, NULL::text AS statement, NULL::text AS author
 	FROM pg_catalog.pg_inherits i JOIN pg_catalog.pg_foreign_table t ON t.ftrelid = i.inhrelid
 	WHERE EXISTS (SELECT FROM pg_catalog.pg_options_to_table(t.ftoptions) WHERE CASE WHEN option_name = 'feeds_parent' THEN option_value::boolean END)
 	UNION ALL
-	SELECT target, topic, CASE WHEN pg_catalog.pg_has_role(author, 'USAGE') THEN statement ELSE '(hidden)' END, author FROM bifang.feed_statement
+	SELECT target, topic, CASE WHEN pg_catalog.pg_has_role(c.relowner, 'USAGE') THEN statement ELSE '(hidden)' END, author
+	FROM bifang.feed_statement JOIN pg_catalog.pg_class c ON c.oid = target
 ) f
 JOIN pg_catalog.pg_foreign_table t ON t.ftrelid = f.feed
 JOIN pg_catalog.pg_options_to_table(t.ftoptions) o ON o.option_name = 'topic'
@@ -2285,6 +2287,7 @@ COMMENT ON TABLE bifang.restoring_table IS 'The foreign tables that a dump has c
 CREATE TABLE bifang.replaced_id (
 	kind text,
 	id bigint,
+	successor bigint,
 	PRIMARY KEY (kind, id)
 ) USING heap;
 COMMENT ON TABLE bifang.replaced_id IS

@@ -29,13 +29,15 @@ static const struct
 			 {"primary_key", "table_id"},
 			 {"table_alias", "table_id"},
 			 {"bad_record", "table_id"},
-			 {"feed_state", "table_id"},
 			 {"job", "table_id"},
 			 {"catalog_intent", "table_id"},
 			 {"archived_snapshot", "table_id"},
-			 {"consumer", "table_id"},
 			 {"created_table", "table_id"},
 			 {"suspect_commit", "table_id"}};
+
+/* These rows pass to the new table. A feed's offsets fit the dump's rows, and a consumer gets the
+ * alert lost. */
+static const char *const inherited[] = {"feed_state", "consumer"};
 
 /* The rows of a dump can be loaded by their table's owner, who has no rights to the catalog.
  * Returns whether the statement gave a row. */
@@ -64,11 +66,11 @@ bifang_replaced_reset(void)
 }
 
 void
-bifang_replaced_add(int64 table_id)
+bifang_replaced_add(int64 table_id, int64 successor)
 {
 	run(psprintf("INSERT INTO bifang.replaced_id VALUES ('table_id', " INT64_FORMAT
-				 ") ON CONFLICT DO NOTHING",
-				 table_id));
+				 ", " INT64_FORMAT ") ON CONFLICT DO NOTHING",
+				 table_id, successor));
 }
 
 /* A key that arrives after its table's rows comes too late for the new lake table. */
@@ -89,6 +91,12 @@ bifang_replaced_sweep(void)
 	if (!has_any())
 		return;
 	warn_of_lost_keys();
+	run("DELETE FROM bifang.feed_state n USING bifang.replaced_id r, bifang.feed_state o WHERE "
+		"n.table_id = r.successor AND o.table_id = r.id AND o.topic = n.topic");
+	for (size_t i = 0; i < lengthof(inherited); i++)
+		run(psprintf("UPDATE bifang.%s SET table_id = successor FROM bifang.replaced_id "
+					 "WHERE kind = 'table_id' AND id = table_id",
+					 inherited[i]));
 	for (size_t i = 0; i < lengthof(parts); i++)
 	{
 		const char *sql = psprintf("DELETE FROM bifang.%s WHERE %s IN (SELECT id FROM "

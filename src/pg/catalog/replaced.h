@@ -13,10 +13,11 @@
 
 /* Empties bifang.replaced_id of the ids that an earlier restore has recorded. */
 extern void bifang_replaced_reset(void);
-extern void bifang_replaced_add(int64 table_id);
+/* Records that the new lake table `successor` takes the place of one in the dump. */
+extern void bifang_replaced_add(int64 table_id, int64 successor);
 /*
  * Deletes the catalog rows restored so far for the lake tables that a restore replaces with new
- * ones, except in bifang.iceberg_tables.
+ * ones, except in bifang.iceberg_tables. Offsets of feeds and consumers pass to the new ones.
  */
 extern void bifang_replaced_sweep(void);
 /*

@@ -3,6 +3,8 @@
  */
 #include "pg/server/dump_script.h"
 
+#include "access/tableam.h"
+#include "access/xact.h"
 #include "catalog/namespace.h"
 #include "catalog/partition.h"
 #include "parser/parsetree.h"
@@ -191,4 +193,11 @@ bool
 bifang_client_is(const char *program)
 {
 	return application_name != NULL && strcmp(application_name, program) == 0;
+}
+
+bool
+bifang_is_dumping(void)
+{
+	return XactReadOnly && IsolationUsesXactSnapshot() && !synchronize_seqscans &&
+		   namespace_search_path[0] == '\0';
 }

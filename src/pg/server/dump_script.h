@@ -51,5 +51,7 @@ extern void bifang_dump_follow(const PlannedStmt *stmt);
 
 /* True if the session's application_name is `program`, such as "pg_dump". */
 extern bool bifang_client_is(const char *program);
+/* True in a transaction with the settings of pg_dump's, whatever its application_name is. */
+extern bool bifang_is_dumping(void);
 
 #endif

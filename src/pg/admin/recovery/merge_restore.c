@@ -48,12 +48,12 @@ merge_table(const TriggerData *trigger)
 	const BifangOptions name = {.ns = value_of(trigger, "table_namespace"),
 								.table = value_of(trigger, "table_name")};
 	const int64 id = pg_strtoint64(value_of(trigger, "table_id"));
-	BifangLakeTable row;
+	BifangLakeTable row, other;
 
 	if (!bifang_catalog_find_table(value_of(trigger, "catalog_name"), &name, NULL, &row) ||
-		!bifang_restoring_made(row.id) || bifang_catalog_table_now(id, &row))
+		!bifang_restoring_made(row.id) || bifang_catalog_table_now(id, &other))
 		return trigger->tg_trigtuple;
-	bifang_replaced_add(id);
+	bifang_replaced_add(id, row.id);
 	return NULL;
 }
 

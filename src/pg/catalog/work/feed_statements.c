@@ -11,7 +11,8 @@
 #define TARGET_COLUMN 2
 
 #define AT(member) BIFANG_MEMBER(BifangFeedStatement, member)
-static const Size columns[] = {AT(topic), AT(target), AT(author), AT(sql), AT(settings)};
+static const Size columns[] = {AT(topic), AT(target),	AT(author),
+							   AT(sql),	  AT(settings), AT(columns)};
 static const BifangFields fields =
 	BIFANG_FIELDS("feed_statement", BifangFeedStatement, AT(row), columns);
 

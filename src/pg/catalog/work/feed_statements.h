@@ -15,9 +15,10 @@ typedef struct BifangFeedStatement
 	ItemPointerData row;
 	Oid topic; /* the topic's foreign table */
 	Oid target;
-	Oid author;
+	const char *author; /* by name, because a restore may lack the role */
 	const char *sql;
 	List *settings; /* Strings: the names and values of the author's settings, in turns */
+	List *columns;	/* Strings: which column of its SELECT fills which of the table */
 } BifangFeedStatement;
 
 /* NULL: that table of a topic has none. */

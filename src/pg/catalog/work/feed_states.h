@@ -28,7 +28,7 @@ typedef struct BifangFeedState
 	int64 rows;					  /* the feed's share of the table's rows */
 	TimestampTz verified_at;	  /* 0: the share is only a lower bound */
 	const char *verified_offsets; /* up to which the topic was counted; may be NULL */
-	int64 verified_rows;		  /* the share at those offsets */
+	int64 verified_rows;		  /* the share at those offsets, less the bad records since */
 	const char *difference;		  /* what the last comparison has found; NULL: nothing */
 } BifangFeedState;
 

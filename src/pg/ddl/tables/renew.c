@@ -35,7 +35,9 @@
 
 PG_FUNCTION_INFO_V1(bifang_create_missing_tables);
 
-#define FEED_HINT "Set its offsets with bifang.seek_feed(), and drop its option \"feed_paused\"."
+#define FEED_HINT                                                                               \
+	"If bifang.feeds shows no offsets for it, set them with bifang.seek_feed(). Then drop its " \
+	"option \"feed_paused\"."
 
 /* Counts the columns that a lake table stores. */
 static int
@@ -216,14 +218,15 @@ set_aside(const BifangLakeTable *kept, const List *tables)
 					   is_dropped ? "is in bifang.dropped_tables" : "stays in the catalog")));
 }
 
-/* A feed's offsets are in the original's metadata, so it would ingest the dump's rows again. */
+/* A dump may lack a feed's offsets, which would then ingest the dump's rows again. */
 static void
 pause_feeds(Oid relid, int64 table_id)
 {
 	bifang_foreach (const BifangOptions, feed, bifang_feeds_of(relid, true))
 	{
-		const char *message = psprintf("feed \"%s\" is paused, because a dump has no offsets",
-									   get_rel_name(feed->relid));
+		const char *message =
+			psprintf("feed \"%s\" is paused, because its table is restored from a dump",
+					 get_rel_name(feed->relid));
 
 		bifang_set_table_option(feed->relid, "feed_paused", "true");
 		bifang_warning_store(table_id, message, FEED_HINT);
@@ -342,6 +345,7 @@ renew_table(const BifangRestoring *r, bool for_rows)
 	BifangOptions o;
 	const List *tables;
 	const List *twins;
+	int64 dumped_id = 0;
 	bool exists;
 
 	bifang_options_get(r->relid, &o);
@@ -358,10 +362,12 @@ renew_table(const BifangRestoring *r, bool for_rows)
 		set_aside(&row, tables);
 	else if (exists)
 	{
-		bifang_replaced_add(row.id);
+		dumped_id = row.id;
 		bifang_remove_from_catalog(&row);
 	}
 	bifang_bind_as_dumped(tables, &row);
+	if (dumped_id != 0)
+		bifang_replaced_add(dumped_id, row.id);
 	if (for_rows)
 		pause_feeds(linitial_oid(tables), row.id);
 	bifang_foreach_oid (relid, tables)

@@ -15,7 +15,7 @@
 #include "pg/table/table.h"
 
 /* A follower takes no more offsets, because its other feeds wait meanwhile. */
-#define FOLLOWER_OFFSETS_MAX 1000000
+#define FOLLOWER_OFFSETS_MAX 250000
 
 static BifangFeedMark
 mark_to_continue(const BifangFeedRun *r)
@@ -79,6 +79,7 @@ write_counted(BifangFeedRun *r, int64_t *ends)
 	is_done = write_all(r, ends);
 	if (r->needs_all)
 		return false;
+	r->state.verified_rows -= r->tally.n_bad;
 	if (appends)
 		r->state.rows += r->tally.rows;
 	else if (before >= 0)

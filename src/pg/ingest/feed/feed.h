@@ -48,7 +48,7 @@ extern void bifang_feed_leave_to_job(int64 table_id, const char *topic);
 
 /* When the option verify_interval asks for the next comparison; BF_TIME_NEVER if it does not. */
 extern int64 bifang_feeds_check_due(const BifangOptions *table, int64 table_id);
-/* The worker's job. False: the table is locked or gone. */
+/* The worker's job. False: the table is locked or gone, or its brokers are down. */
 extern bool bifang_feeds_check_job(Oid relid, int64 table_id);
 /* Takes the table's present rows for right, under bifang_lock_feeds. Returns the number of
  * differences that this ends. */

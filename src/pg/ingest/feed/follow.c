@@ -33,6 +33,7 @@
 
 #define ROUND_MS 200
 #define VISITS_US USECS_PER_SEC /* of one round, after which the caller gets its turn */
+#define SLOW_US (5 * USECS_PER_SEC)
 #define UNASKED_US (10 * USECS_PER_SEC)
 #define THOROUGH_US (10 * USECS_PER_MINUTE)
 #define REPORT_US (2 * USECS_PER_SEC)
@@ -171,10 +172,9 @@ typedef struct Question
 	Feed *feed;
 } Question;
 
-/* Returns the options of a feed as the role has them that ingests it; NULL: it is gone or locked.
- */
+/* NULL: the feed is gone or locked. */
 static BifangOptions *
-options_of(const Feed *feed)
+plain_options_of(const Feed *feed)
 {
 	BifangOptions *o = palloc(sizeof *o);
 
@@ -186,7 +186,17 @@ options_of(const Feed *feed)
 	if (o->serverid != feed->is.serverid || o->feed_paused ||
 		bifang_feed_target_oid(o) != feed->is.relid)
 		return NULL;
-	o->userid = bifang_feed_role(o, feed->is.relid);
+	return o;
+}
+
+/* The same, for the role that ingests the feed. Raises if there is no such role. */
+static BifangOptions *
+options_of(const Feed *feed)
+{
+	BifangOptions *o = plain_options_of(feed);
+
+	if (o != NULL)
+		o->userid = bifang_feed_role(o, feed->is.relid);
 	return o;
 }
 
@@ -310,8 +320,9 @@ static void
 leave_to_job(void *arg)
 {
 	const Feed *feed = arg;
-	const BifangOptions *o =
-		ConditionalLockRelationOid(feed->is.relid, RowExclusiveLock) ? options_of(feed) : NULL;
+	const BifangOptions *o = ConditionalLockRelationOid(feed->is.relid, RowExclusiveLock)
+								 ? plain_options_of(feed)
+								 : NULL;
 
 	bifang_catalog_check_adopted();
 	if (o != NULL && bifang_lock_feeds(feed->is.table_id, false))
@@ -363,7 +374,7 @@ note_visit(Feed *feed, const Visit *v)
 	feed->unlogged_rows += a->rows;
 }
 
-/* A feed that fails slowly rests longer, so that the others keep most of the time. */
+/* A feed whose visit is slow rests for a time, so that the others keep most of the time. */
 static void
 visit(BifangFeedFollower *f, Feed *feed)
 {
@@ -375,6 +386,8 @@ visit(BifangFeedFollower *f, Feed *feed)
 	feed->is_due = true;
 	if (error == NULL && v.is_done)
 		note_visit(feed, &v);
+	if (now - v.began > SLOW_US)
+		feed->rests_until = Max(feed->rests_until, now + (now - v.began));
 	if (error != NULL)
 	{
 		feed->rests_until = now + Max(Min(USECS_PER_SEC << Min(feed->failures, 4), UNASKED_US),

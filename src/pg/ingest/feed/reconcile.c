@@ -4,10 +4,10 @@
  * Each partition must continue from its offset, and two counts must agree:
  *
  *   the topic   Between the offsets of the last comparison and those of now, it must have no more
- *               rows than were stored. Retention and compaction can leave it fewer. Only a feed
- *               whose records are all appended can be counted again.
- *   the table   It must have the rows that it had at the first comparison, and those that ingests
- *               have added since. Each feed's state has its share. Retention can leave it fewer.
+ *               rows than were stored or found bad. Retention and compaction can leave it fewer.
+ * Only a feed whose records are all appended can be counted again. the table   It must have the
+ * rows that it had at the first comparison, and those that ingests have added since. Each feed's
+ * state has its share. Retention can leave it fewer.
  *
  * A difference is an alert. Nothing is mended, because the table's rows may be meant as they are.
  */
@@ -18,6 +18,7 @@
 
 #include "base/same_text.h"
 #include "lake/policy/policy.h"
+#include "pg/server/attempt.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/spi.h"
@@ -121,7 +122,7 @@ take_result(BifangFeedState *s, const List *compared)
 		if (s->difference != NULL)
 			return;
 		s->verified_offsets = then->offsets;
-		s->verified_rows = then->rows;
+		s->verified_rows += then->rows - then->verified_rows;
 	}
 	if (s->verified_offsets != NULL)
 		return;
@@ -170,17 +171,16 @@ bifang_feeds_check_due(const BifangOptions *table, int64 table_id)
 	return due;
 }
 
-bool
-bifang_feeds_check_job(Oid relid, int64 table_id)
+static void
+check_table(void *arg)
 {
-	BifangIdentitySwitch before;
+	const Oid relid = ((const BifangAdvance *) arg)->relid;
+	const int64 table_id = ((const BifangAdvance *) arg)->table_id;
+	const BifangIdentitySwitch before = bifang_become_owner(relid);
 	const List *compared, *states;
 	bool only_appends = true;
 	BifangOptions table;
 
-	if (!ConditionalLockRelationOid(relid, BIFANG_WORK_LOCK) || !bifang_table_is_ours(relid))
-		return false;
-	before = bifang_become_owner(relid);
 	bifang_options_get(relid, &table);
 	compared = compare_topics(relid, table_id, &only_appends);
 	(void) bifang_lock_feeds(table_id, true);
@@ -195,7 +195,20 @@ bifang_feeds_check_job(Oid relid, int64 table_id)
 		bifang_feed_state_store(s);
 	}
 	bifang_become_again(before);
-	return true;
+}
+
+/* An outage of the brokers is the ingest's to report. Here it would count against the lake. */
+bool
+bifang_feeds_check_job(Oid relid, int64 table_id)
+{
+	ErrorData *error;
+
+	if (!ConditionalLockRelationOid(relid, BIFANG_WORK_LOCK) || !bifang_table_is_ours(relid))
+		return false;
+	error = bifang_attempt(check_table, &(BifangAdvance){relid, table_id});
+	if (error != NULL && ERRCODE_TO_CATEGORY(error->sqlerrcode) != ERRCODE_CONNECTION_EXCEPTION)
+		ReThrowError(error);
+	return error == NULL;
 }
 
 int

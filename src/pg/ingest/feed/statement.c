@@ -21,7 +21,6 @@
 #include "utils/guc.h"
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
-#include "utils/syscache.h"
 
 #include "pg/maintain/lake.h"
 #include "pg/server/host.h"
@@ -59,20 +58,23 @@ present_settings(void)
 	return settings;
 }
 
-/* A table's owner can attach code to it, which must not get the rights of a mightier author. */
+/* A table's owner can attach code to it, which must not get rights that the owner lacks. */
 static Oid
 role_of(const BifangFeedStatement *s)
 {
 	const Oid owners[] = {bifang_relation_owner(s->target), bifang_relation_owner(s->topic)};
-	Oid role = s->author;
+	Oid role = get_role_oid(s->author, true);
 
-	if (!SearchSysCacheExists1(AUTHOID, ObjectIdGetDatum(role)))
-		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_OBJECT),
-						errmsg("the author of feed \"%s\" was dropped", get_rel_name(s->topic)),
-						errhint("Call bifang.create_feed() again. The offsets stay.")));
-	for (int i = 0; i < (int) lengthof(owners); i++)
+	for (int i = 0; i < (int) lengthof(owners) && OidIsValid(role); i++)
 		if (has_privs_of_role(role, owners[i]) && !has_privs_of_role(owners[i], role))
 			role = owners[i];
+	if (!OidIsValid(role) || !has_privs_of_role(owners[0], role) ||
+		!has_privs_of_role(owners[1], role))
+		ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
+						errmsg("the tables of feed \"%s\" do not both belong to its author \"%s\"",
+							   get_rel_name(s->topic), s->author),
+						errhint("Give both tables one owner, and call bifang.create_feed() as that "
+								"role. The offsets stay.")));
 	return role;
 }
 
@@ -151,6 +153,39 @@ check_tables(const BifangFeedStatement *s, Query *query)
 						errhint("Give bifang.create_feed() a statement that names both tables.")));
 }
 
+/* Returns Strings such as "amount into cents", for the columns that come from the SELECT. */
+static List *
+columns_of(const Query *query)
+{
+	List *columns = NIL;
+
+	bifang_foreach_node (TargetEntry, entry, query->targetList)
+		bifang_foreach_node (Var, var,
+							 pull_var_clause((Node *) entry->expr, PVC_RECURSE_PLACEHOLDERS))
+			columns =
+				lappend(columns,
+						makeString(psprintf("\"%s\" into \"%s\"",
+											get_rte_attribute_name(
+												rt_fetch(var->varno, query->rtable), var->varattno),
+											get_attname(target_of(query), entry->resno, false))));
+	return columns;
+}
+
+/* A * and an INSERT without a column list pair columns by their places, which a DROP shifts. */
+static void
+check_columns(const BifangFeedStatement *s, const Query *query)
+{
+	const List *missing = list_difference(s->columns, columns_of(query));
+
+	if (missing != NIL)
+		ereport(ERROR,
+				(errcode(ERRCODE_INVALID_OBJECT_DEFINITION),
+				 errmsg("the statement of feed \"%s\" no longer inserts %s", get_rel_name(s->topic),
+						strVal(linitial(missing))),
+				 errdetail("The columns of its tables have changed."),
+				 errhint("Check the statement, and give it to bifang.create_feed() again.")));
+}
+
 static void
 name_feed(void *arg)
 {
@@ -163,9 +198,12 @@ bifang_feed_run_statement(const BifangFeedStatement *s)
 	const BifangScratch scratch = bifang_scratch_begin("bifang feed");
 	ErrorContextCallback context = {error_context_stack, name_feed, get_rel_name(s->topic)};
 	uint64 rows;
+	Query *query;
 
 	error_context_stack = &context;
-	check_tables(s, analyze_insert(s->sql));
+	query = analyze_insert(s->sql);
+	check_tables(s, query);
+	check_columns(s, query);
 	rows = bifang_spi(s->sql).processed;
 	error_context_stack = context.previous;
 	bifang_scratch_end(scratch);
@@ -236,18 +274,21 @@ bifang_create_feed(PG_FUNCTION_ARGS)
 {
 	BifangOptions *topic = topic_argument(PG_GETARG_OID(0), "bifang.create_feed()");
 	BifangFeedStatement s = {.topic = topic->relid,
-							 .author = GetUserId(),
+							 .author = GetUserNameFromId(GetUserId(), false),
 							 .sql = text_to_cstring(PG_GETARG_TEXT_PP(1)),
 							 .settings = present_settings()};
 	BifangIdentitySwitch caller;
+	const Query *query;
 	int64 table_id;
 
-	s.target = target_of(analyze_insert(s.sql));
+	query = analyze_insert(s.sql);
+	s.target = target_of(query);
+	s.columns = columns_of(query);
 	check_target(s.target);
 	table_id = bifang_table_begin_work(s.target, "bifang.create_feed()");
 	(void) bifang_lock_feeds(table_id, true);
 	bifang_feeds_check_topic(topic, s.target);
-	s.author = role_of(&s);
+	s.author = GetUserNameFromId(role_of(&s), false);
 	bifang_feed_statement_store(&s);
 	caller = bifang_feed_become_author(&s);
 	bifang_options_get(s.topic, topic);

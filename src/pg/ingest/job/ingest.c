@@ -195,6 +195,9 @@ bifang_acknowledge(PG_FUNCTION_ARGS)
 	if (bifang_is_mirror(relid))
 		PG_RETURN_INT32(bifang_mirror_acknowledge(relid));
 	table_id = bifang_table_begin_writes(relid, "bifang.acknowledge()");
+	if (bifang_feed_states(table_id, NULL) == NIL && bifang_all_feeds_of(relid, true) == NIL)
+		ereport(ERROR, (errcode(ERRCODE_WRONG_OBJECT_TYPE),
+						errmsg("\"%s\" is neither a mirror nor a fed table", get_rel_name(relid))));
 	(void) bifang_lock_feeds(table_id, true);
 	PG_RETURN_INT32(bifang_feeds_acknowledge(table_id));
 }

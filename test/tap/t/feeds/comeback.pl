@@ -23,10 +23,23 @@ sql("CREATE TABLE a (id int) USING bifang WITH (log_storage = 'files'); $topics"
 ingest(1);
 is(sql("DROP TABLE a CASCADE; SELECT FROM bifang.undrop_table('lake', 'public', 'a'); $import $topics $ids"), '{1}', 'after DROP TABLE');
 ingest(2);
+
+sql(q{SELECT bifang.create_consumer('a', 'c', false)});
+send_to('a', [ undef, '{"id": 0}' ]);
+for my $schema (qw(public apps))
+{
+	sql('CREATE SCHEMA apps; ALTER TABLE a SET SCHEMA apps') if $schema eq 'apps';
+	$node->safe_psql('postgres', "CREATE DATABASE $schema");
+	$node->psql($schema, (run_command([ 'pg_dump', '--include-foreign-data=lake', $node->connstr('postgres') ]))[0]);
+	is($node->safe_psql($schema, "SELECT array_agg(id ORDER BY id) FROM $schema.a; SELECT name, alert FROM bifang.consumers"), "{0,1,2}\nc|lost",
+		"a dump with the rows of schema $schema has each record once, and names its lost consumers");
+}
+sql('ALTER TABLE apps.a SET SCHEMA public; DROP DATABASE apps; DROP DATABASE public');
 sql('DROP EXTENSION bifang_fdw CASCADE');
 unlike(($node->psql('postgres', $recover))[2], qr/WARNING/, 'DROP EXTENSION leaves the offsets');
-is(sql("$import $topics $ids"), '{1,2}', 'so that no record comes twice');
+is(sql("$import $topics $ids"), '{0,1,2}', 'so that no record comes twice');
 
+sql(q{SELECT bifang.ingest('a')});
 ingest(3);
 sql(q{SELECT FROM bifang.flush('a')});
 ingest(4);

@@ -92,6 +92,8 @@ send_to('a', records(0, 11, 'oops'));
 peer('produce_json b 2 50 50 20');
 send_to('b', [ 4, undef, 0 ]);
 has_rows('b', 19, 'more records arrive');
+send_to('a', records(0, 'oops'));
+sql(q{BEGIN; SELECT bifang.ingest('a'); ALTER FOREIGN TABLE a_topic OPTIONS (DROP bad_records); END});
 verified_again($_) for qw(a b later);
 sql('INSERT INTO a VALUES (1); DELETE FROM ONLY b WHERE id = 1');
 eventually(q{alert = 'differs' } . lag_of($_), "a row too many or too few in $_") for qw(a b);
@@ -100,6 +102,10 @@ eventually('alert IS NULL ' . lag_of('b'), 'the alert ends when the rows are bac
 sql(q{BEGIN; SELECT bifang.forget_warnings('b'), bifang.forget_warnings('later');
 	UPDATE bifang.feed_state SET verified_offsets = 'all 0/-1:0:0' WHERE topic = 'later'; END});
 eventually(q{problem ~ 'topic "later" has 1 rows at offsets from which 0 were stored' } . lag_of('later'), 'offsets that have passed a record');
+
+sql(q{SELECT FROM bifang.acknowledge('a'), bifang.acknowledge('later'); ALTER SERVER k OPTIONS (SET brokers '127.0.0.1:1')});
+eventually(q{failing ~ 'ingest' } . lag_of('b'), 'brokers that are down stop a feed');
+unlike(slurp_file($node->logfile), qr/needs server "lake" pauses/, 'and no other work on its lake');
 
 $session->quit;
 $node->stop;

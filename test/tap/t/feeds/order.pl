@@ -76,7 +76,7 @@ is(results('d', 1, all_rows('d')), '(1,d)(2,e)', 'a key in two topics');
 
 $node->safe_psql('postgres', 'CREATE DATABASE restored');
 my ($dump) = run_command([ qw(pg_dump --include-foreign-data=lake --exclude-table-data=[^d]*), $node->connstr('postgres') ]);
-like(($node->psql('restored', $dump))[2], qr/feed[ ]"d_topic"[ ]is[ ]paused/x, 'a dump with rows has no offsets');
+like(($node->psql('restored', $dump))[2], qr/feed[ ]"d_topic"[ ]is[ ]paused/x, 'the restore of a dump with rows pauses a feed');
 is($node->safe_psql('restored', q{SELECT bifang.ingest('d'), count(*) FROM ONLY d}), '0|2', 'so nothing is ingested twice');
 
 $session->quit;

@@ -61,6 +61,8 @@ like(sql("BEGIN; $_->[0]; ROLLBACK"), $_->[1], $_->[2]) for
 	[ q{SELECT bifang.create_feed('d_topic', 'INSERT INTO twin (i) TABLE d_topic')}, qr/^42809/, 'a heap table' ],
 	[ q{CREATE FOREIGN TABLE d2 (id int) SERVER k OPTIONS (topic 'd', value 'json'); SELECT bifang.create_feed('d2', 'INSERT INTO d TABLE d2')}, qr/^42710/, 'one topic twice' ],
 	[ q{ALTER FOREIGN TABLE d_topic RENAME TO x; CREATE TABLE d_topic AS SELECT 1 id; SELECT bifang.ingest('d')}, qr/^42P17/, 'a name that means another table now' ],
+	[ q{ALTER TABLE v DROP version, ADD note text, ADD version int; SELECT FROM bifang.seek_feed('v_topic', 0); SELECT bifang.ingest('v')},
+		qr/^42P17: .* no longer inserts "version" into "version"/, 'columns that have shifted under a *' ],
 	[ q{ALTER FOREIGN TABLE d_topic OPTIONS (SET topic 'a'); SELECT bifang.ingest('d')}, qr/^55000: .* has no offsets/, 'another topic' ],
 	[ q{SELECT FROM bifang.drop_feed('d_topic'); SELECT bifang.ingest('d')}, qr/^55000: no topic feeds/, 'a feed that was dropped' ],
 	[ q{DROP FOREIGN TABLE d_topic; DROP TABLE a; SELECT string_agg(topic::text, ' ' ORDER BY topic) FROM bifang.feed_statement}, qr/^v_topic old_topic$/, 'a statement goes with either table' ];
@@ -81,6 +83,9 @@ feed('w', 'INSERT INTO w SELECT current_user, day_of(id) FROM w_topic');
 sql(q{RESET ALL; RESET ROLE; SET client_min_messages = error; SET timezone = 'UTC'; ALTER TABLE w OWNER TO postgres; GRANT INSERT ON w TO author; CREATE TEMP TABLE w_topic (id int)});
 is(ingest('w', '{"id": 80000}') . rows('w'), '1(author,1970-01-02)', 'it keeps its author\'s rights and settings');
 
+like(sql(q{BEGIN; CREATE ROLE heir; ALTER TABLE w OWNER TO heir; GRANT INSERT ON w TO author; SELECT bifang.ingest('w'); ROLLBACK}), qr/^42501: .* its author "author"/,
+	'another owner, who could add a trigger, does not get them');
+
 # ---- in the background, and in a dump
 
 sql('SELECT bifang.start_worker()');
@@ -90,12 +95,20 @@ ok($node->poll_query_until('postgres', q{SELECT (SELECT sum(q) FROM d) = 100 AND
 feed('d', 'INSERT INTO d SELECT 60 / nullif(id, 0) FROM d_topic');
 ok($node->poll_query_until('postgres', q{SELECT (SELECT sum(q) FROM d) = 120 AND alert IS NULL FROM bifang.lag WHERE table_name = 'd'}), 'until the statement is replaced');
 
+sql('CREATE ROLE heir; REASSIGN OWNED BY author TO heir; DROP OWNED BY author; DROP ROLE author');
+ok($node->poll_query_until('postgres', q{SELECT alert = 'stopped' AND failing ~ 'its author' FROM bifang.lag WHERE table_name = 'w'}), 'a feed whose author is gone has an alert');
+
 my $dump = PostgreSQL::Test::Utils::tempdir() . '/dump.sql';
 my $feeds = 'SELECT feed, statement, author, offsets FROM bifang.feeds ORDER BY feed::text';
 $node->run_log([ 'pg_dump', '-f', $dump, 'postgres' ]);
 $node->safe_psql('postgres', 'CREATE DATABASE restored');
 $node->run_log([ 'psql', '-X', '-q', '-f', $dump, 'restored' ]);
 is($node->safe_psql('restored', $feeds), $node->safe_psql('postgres', $feeds), 'a dump has the statements and the offsets');
+
+$node->run_log([ 'pg_dump', '--include-foreign-data=lake', '-f', $dump, 'postgres' ]);
+$node->safe_psql('postgres', 'CREATE DATABASE loaded');
+$node->run_log([ 'psql', '-X', '-q', '-f', $dump, 'loaded' ]);
+is($node->safe_psql('loaded', q{SELECT bifang.ingest('d'), (SELECT sum(q) FROM d)}), '0|120', 'and those of a dump with rows fit its rows');
 
 $session->quit;
 $node->stop;

@@ -16,6 +16,7 @@
 
 #include "pg/catalog/waiting_records.h"
 #include "pg/server/cache.h"
+#include "pg/server/dump_script.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
 #include "pg/server/pins.h"
@@ -187,7 +188,9 @@ bifang_feed_waiting(const BifangOptions *o, const BifangWorklist *w)
 	const char *pin;
 	Size bytes;
 
+	/* A dump has the offsets, so its rows must end there. */
 	if (!bifang_feed_mark(o, w->snap, &mark) ||
+		(bifang_is_dumping() && bifang_feed_states_are_kept()) ||
 		bifang_waiting_records_are_excluded(o->relid, w->snap))
 		return nothing;
 	pin = bifang_pin_get(w->snap, key, &bytes);
