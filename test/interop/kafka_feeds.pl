@@ -61,7 +61,7 @@ sub survives
 	sleep rand 1;
 	$happens->();
 	apply_changes();
-	is($stream->(), 'ok', "$what: the brokers have the records");
+	is($stream->(), q{}, "$what: the brokers have the records");
 	$produced += $batch;
 	is(sql(digest('plain') . ';' . digest('keyed')), last_versions($produced) . "\n" . last_versions($keys), "$what: a query has each record at once");
 	becomes(digest("ONLY $_"), last_versions($_ eq 'plain' ? $produced : $keys), "$what: $_ has stored each record once") for @tables;

@@ -172,9 +172,12 @@ bfi_event_read(BfiEvents *e, BfView key, BfView value, BfEvent *change, BfError 
 
 /* ---- the placeholder ---- */
 
+/* The plain form is the shortest. */
 static bool
 is_placeholder_scalar(const BfJsonNode *n)
 {
+	if (n->text.len < sizeof BF_EVENT_PLACEHOLDER - 1)
+		return false;
 	return bfi_json_is_string(n, BF_EVENT_PLACEHOLDER) ||
 		   bfi_json_is_string(n, PLACEHOLDER_BASE64) || bfi_json_is_string(n, PLACEHOLDER_UUID) ||
 		   bfi_json_is_string(n, PLACEHOLDER_MAP_TEXT);

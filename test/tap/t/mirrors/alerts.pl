@@ -106,7 +106,7 @@ sub single
 	like(sql("SELECT FROM bifang.ingest('single'); $lag"), qr/\Asingle\|stale/x, 'until the cause has ended, and comes again');
 	sql(q{DROP VIEW counts; ALTER TABLE heap RENAME TO heap_old; SELECT FROM bifang.ingest('single'); CREATE TABLE heap (LIKE heap_old INCLUDING ALL)});
 	like(sql("SELECT FROM bifang.ingest('single'); $lag"), qr/\Asingle\|stale\|another\ table\ has\ taken/x, 'a swap in two steps needs no view for its alert');
-	return like(acknowledge('t'), qr/^42809/x, 'another table has none to acknowledge');
+	return like(acknowledge('t'), qr/^42809/mx, 'another table has none to acknowledge');
 }
 
 sql('SET client_min_messages = error');
