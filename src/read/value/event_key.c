@@ -135,6 +135,22 @@ get_unpadded(BfVector *v, int32_t row, BfValue *out)
 	return true;
 }
 
+/* The commonest key is the digits of a single integer, and needs no parser. */
+static bool
+has_digits_of_key(const BfiEvents *e, const BfiMemberColumn *c, int32_t row)
+{
+	const BfKind kind = c->field->type.kind;
+	int64_t number;
+	BfValue v;
+
+	return e->spec->guesses_key && e->spec->n_key_columns == 1 && e->key_bytes.len > 0 &&
+		   (kind == BF_KIND_INT32 || kind == BF_KIND_INT64) &&
+		   bf_ascii_number(e->key_bytes.ptr, e->key_bytes.len, INT64_MAX, &number) ==
+			   e->key_bytes.len &&
+		   number >= 0 && get_unpadded(c->vector, row, &v) &&
+		   number == (kind == BF_KIND_INT32 ? v.v.i32 : v.v.i64);
+}
+
 /* A key that cannot be read proves nothing: a tombstone with it is a bad record. */
 BfStatus
 bfi_event_compare_key(BfiEvents *e, int32_t row, BfEventKey *out, BfError *err)
@@ -150,6 +166,11 @@ bfi_event_compare_key(BfiEvents *e, int32_t row, BfEventKey *out, BfError *err)
 
 		if (!bfi_is_key_in_value(c))
 			continue;
+		if (has_digits_of_key(e, c, row))
+		{
+			found = BF_EVENT_KEY_SAME;
+			break;
+		}
 		if ((found == BF_EVENT_KEY_UNKNOWN && begin_key(e, c, err) != BF_OK) ||
 			put_from_key(e, c, c->in_key, 0, err) != BF_OK)
 			return err->code == BF_ERR_CORRUPT ? BF_OK : err->code;
