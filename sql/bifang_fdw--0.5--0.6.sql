@@ -589,7 +589,7 @@ DO $$
 DECLARE
 	part text;
 BEGIN
-	FOREACH part IN ARRAY '{iceberg_tables,catalog,table_alias}'::text[] LOOP
+	FOREACH part IN ARRAY '{iceberg_tables,catalog,table_alias,feed_statement}'::text[] LOOP
 		EXECUTE pg_catalog.format('CREATE TRIGGER merge_row BEFORE INSERT ON bifang.%1$I FOR EACH ROW EXECUTE FUNCTION bifang.merge_restore();
 			ALTER TABLE bifang.%1$I ENABLE ALWAYS TRIGGER merge_row', part);
 	END LOOP;

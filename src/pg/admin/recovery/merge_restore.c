@@ -15,6 +15,7 @@
 #include "pg/catalog/restoring.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/tables/aliases.h"
+#include "pg/ddl/tables/renew.h"
 #include "pg/server/dump_script.h"
 #include "pg/server/lists.h"
 #include "pg/server/spi.h"
@@ -88,6 +89,19 @@ merge_catalog(const TriggerData *trigger)
 									 &(Datum){BoolGetDatum(false)}, &(bool){false});
 }
 
+/* A dump creates its triggers last, and nothing tells when it has ended. */
+static HeapTuple
+pause_statement(const TriggerData *trigger)
+{
+	TupleDesc desc = RelationGetDescr(trigger->tg_relation);
+	bool is_null;
+	const Oid topic = DatumGetObjectId(
+		SPI_getbinval(trigger->tg_trigtuple, desc, SPI_fnumber(desc, "topic"), &is_null));
+
+	bifang_renew_pause_feed(topic, 0);
+	return trigger->tg_trigtuple;
+}
+
 Datum
 bifang_merge_restore(PG_FUNCTION_ARGS)
 {
@@ -106,6 +120,8 @@ bifang_merge_restore(PG_FUNCTION_ARGS)
 			bifang_replaced_sweep();
 		return PointerGetDatum(NULL);
 	}
+	if (relid == bifang_rows_relid("feed_statement"))
+		return PointerGetDatum(pause_statement(trigger));
 	if (relid == bifang_rows_relid("iceberg_tables"))
 		return PointerGetDatum(merge_table(trigger));
 	return PointerGetDatum(relid == bifang_rows_relid("catalog") ? merge_catalog(trigger)

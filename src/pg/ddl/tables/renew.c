@@ -218,20 +218,16 @@ set_aside(const BifangLakeTable *kept, const List *tables)
 					   is_dropped ? "is in bifang.dropped_tables" : "stays in the catalog")));
 }
 
-/* A dump may lack a feed's offsets, which would then ingest the dump's rows again. */
-static void
-pause_feeds(Oid relid, int64 table_id)
+void
+bifang_renew_pause_feed(Oid feed, int64 table_id)
 {
-	bifang_foreach (const BifangOptions, feed, bifang_feeds_of(relid, true))
-	{
-		const char *message =
-			psprintf("feed \"%s\" is paused, because its table is restored from a dump",
-					 get_rel_name(feed->relid));
+	const char *message =
+		psprintf("feed \"%s\" is paused, because it is restored from a dump", get_rel_name(feed));
 
-		bifang_set_table_option(feed->relid, "feed_paused", "true");
+	bifang_set_table_option(feed, "feed_paused", "true");
+	if (table_id != 0)
 		bifang_warning_store(table_id, message, FEED_HINT);
-		ereport(WARNING, (errmsg("%s", message), errhint(FEED_HINT)));
-	}
+	ereport(WARNING, (errmsg("%s", message), errhint(FEED_HINT)));
 }
 
 /* The tables of the same dump that name the lake table. The first is the one to load it. */
@@ -368,8 +364,10 @@ renew_table(const BifangRestoring *r, bool for_rows)
 	bifang_bind_as_dumped(tables, &row);
 	if (dumped_id != 0)
 		bifang_replaced_add(dumped_id, row.id);
-	if (for_rows)
-		pause_feeds(linitial_oid(tables), row.id);
+	/* A dump may lack a feed's offsets, which would then ingest the dump's rows again. */
+	bifang_foreach (const BifangOptions, feed,
+					for_rows ? bifang_feeds_of(linitial_oid(tables), true) : NIL)
+		bifang_renew_pause_feed(feed->relid, row.id);
 	bifang_foreach_oid (relid, tables)
 	{
 		BifangRestoring *state = bifang_restoring_find(relid);

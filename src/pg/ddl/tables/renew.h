@@ -40,5 +40,7 @@ extern void bifang_renew(Oid relid, bool for_rows);
  * unless another restore job has chosen first. Returns its new restore state.
  */
 extern const BifangRestoring *bifang_renew_choose_twin(Oid relid);
+/* Pauses a restored feed, with a WARNING that the lake table keeps, unless its id is 0. */
+extern void bifang_renew_pause_feed(Oid feed, int64 table_id);
 
 #endif

@@ -65,11 +65,16 @@ role_of(const BifangFeedStatement *s)
 	const Oid owners[] = {bifang_relation_owner(s->target), bifang_relation_owner(s->topic)};
 	Oid role = get_role_oid(s->author, true);
 
-	for (int i = 0; i < (int) lengthof(owners) && OidIsValid(role); i++)
+	if (!OidIsValid(role))
+		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_OBJECT),
+						errmsg("feed \"%s\" has lost its author, role \"%s\"",
+							   get_rel_name(s->topic), s->author),
+						errdetail("The role was dropped or renamed."),
+						errhint("Call bifang.create_feed() again. The offsets stay.")));
+	for (int i = 0; i < (int) lengthof(owners); i++)
 		if (has_privs_of_role(role, owners[i]) && !has_privs_of_role(owners[i], role))
 			role = owners[i];
-	if (!OidIsValid(role) || !has_privs_of_role(owners[0], role) ||
-		!has_privs_of_role(owners[1], role))
+	if (!has_privs_of_role(owners[0], role) || !has_privs_of_role(owners[1], role))
 		ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
 						errmsg("the tables of feed \"%s\" do not both belong to its author \"%s\"",
 							   get_rel_name(s->topic), s->author),
@@ -159,6 +164,9 @@ columns_of(const Query *query)
 {
 	List *columns = NIL;
 
+	bifang_foreach_node (CommonTableExpr, with, query->cteList)
+		if (castNode(Query, with->ctequery)->commandType == CMD_INSERT)
+			columns = list_concat(columns, columns_of(castNode(Query, with->ctequery)));
 	bifang_foreach_node (TargetEntry, entry, query->targetList)
 		bifang_foreach_node (Var, var,
 							 pull_var_clause((Node *) entry->expr, PVC_RECURSE_PLACEHOLDERS))

@@ -63,6 +63,8 @@ like(sql("BEGIN; $_->[0]; ROLLBACK"), $_->[1], $_->[2]) for
 	[ q{ALTER FOREIGN TABLE d_topic RENAME TO x; CREATE TABLE d_topic AS SELECT 1 id; SELECT bifang.ingest('d')}, qr/^42P17/, 'a name that means another table now' ],
 	[ q{ALTER TABLE v DROP version, ADD note text, ADD version int; SELECT FROM bifang.seek_feed('v_topic', 0); SELECT bifang.ingest('v')},
 		qr/^42P17: .* no longer inserts "version" into "version"/, 'columns that have shifted under a *' ],
+	[ q{SELECT FROM bifang.create_feed('v_topic', 'WITH w AS (INSERT INTO twin TABLE v_topic) INSERT INTO v (id) SELECT version FROM v_topic'), bifang.seek_feed('v_topic', 0);
+		ALTER FOREIGN TABLE v_topic DROP id; SELECT bifang.ingest('v')}, qr/^42P17: .* no longer inserts "id" into "w"/, 'also in a WITH' ],
 	[ q{ALTER FOREIGN TABLE d_topic OPTIONS (SET topic 'a'); SELECT bifang.ingest('d')}, qr/^55000: .* has no offsets/, 'another topic' ],
 	[ q{SELECT FROM bifang.drop_feed('d_topic'); SELECT bifang.ingest('d')}, qr/^55000: no topic feeds/, 'a feed that was dropped' ],
 	[ q{DROP FOREIGN TABLE d_topic; DROP TABLE a; SELECT string_agg(topic::text, ' ' ORDER BY topic) FROM bifang.feed_statement}, qr/^v_topic old_topic$/, 'a statement goes with either table' ];
@@ -108,7 +110,8 @@ is($node->safe_psql('restored', $feeds), $node->safe_psql('postgres', $feeds), '
 $node->run_log([ 'pg_dump', '--include-foreign-data=lake', '-f', $dump, 'postgres' ]);
 $node->safe_psql('postgres', 'CREATE DATABASE loaded');
 $node->run_log([ 'psql', '-X', '-q', '-f', $dump, 'loaded' ]);
-is($node->safe_psql('loaded', q{SELECT bifang.ingest('d'), (SELECT sum(q) FROM d)}), '0|120', 'and those of a dump with rows fit its rows');
+is($node->safe_psql('loaded', q{ALTER FOREIGN TABLE d_topic OPTIONS (DROP feed_paused); SELECT bifang.ingest('d'), (SELECT sum(q) FROM d)}), '0|120',
+	'a restored feed is paused, and its offsets fit the rows of the dump');
 
 $session->quit;
 $node->stop;
