@@ -106,7 +106,7 @@ estimate(const BifangOptions *o, Snapshot snap, const BifangFeedMark *mark)
 {
 	const BifangCacheEntry *known = bifang_cache_find(&last_seen, psprintf("%u", o->relid));
 	Seen *seen = known != NULL ? known->value : NULL;
-	BfKafkaMoment m;
+	BfKafkaMoment m = {0};
 
 	if (seen != NULL && !TimestampDifferenceExceeds(seen->at, GetCurrentTimestamp(), RECENT_MS))
 	{
@@ -149,7 +149,7 @@ check_not_overtaken(const BifangOptions *o, const BifangFeedMark *mark)
 static BifangTopicView
 fetch_waiting(const BifangOptions *o, Snapshot snap, const BifangFeedMark *mark, MemoryContext keep)
 {
-	BifangTopicView view;
+	BifangTopicView view = nothing;
 	BfError err = {0};
 	const char *loss;
 	BifangAsking *a;
