@@ -219,18 +219,6 @@ load_row(BifangDelta *d, const BifangDeltaEntry *e)
 	ExecStoreVirtualTuple(d->row);
 }
 
-/* Loads a key into d->row, whose other columns are NULL. */
-static void
-load_key(BifangDelta *d, const Datum *key)
-{
-	ExecStoreAllNullTuple(d->row);
-	for (int i = 0; i < d->keys.n; i++)
-	{
-		d->row->tts_values[d->keys.attnums[i] - 1] = key[i];
-		d->row->tts_isnull[d->keys.attnums[i] - 1] = false;
-	}
-}
-
 static BifangDeltaEntry *
 find_in_memory(BifangDelta *d, const Datum *key)
 {
@@ -335,7 +323,7 @@ spill_entry(BifangDelta *d, const BifangDeltaEntry *e)
 	head.n_unchanged = (AttrNumber) bms_num_members(e->lack.unchanged);
 	if (head.is_deleted)
 	{
-		load_key(d, e->key);
+		bifang_row_key_load(&d->keys, e->key, d->row);
 		tuple = ExecCopySlotMinimalTuple(d->row);
 	}
 	initStringInfo(&record);
@@ -613,8 +601,7 @@ leave_journal(BifangDelta *d)
 {
 	if (d->journal == NULL)
 		return;
-	bifang_journal_visit_rows(d->journal, take_from_journal, d);
-	bifang_journal_visit_deletes(d->journal, take_from_journal, d);
+	bifang_journal_visit(d->journal, take_from_journal, d);
 	drop_journal(d);
 }
 
@@ -765,7 +752,7 @@ write_entry(BifangDelta *d, BifangRowWriter *w, const BifangDeltaEntry *e)
 		bifang_row_writer_put(w, d->row);
 		return;
 	}
-	load_key(d, e->key);
+	bifang_row_key_load(&d->keys, e->key, d->row);
 	bifang_row_writer_delete(w, d->row);
 }
 
@@ -815,48 +802,13 @@ fill_from_spill(BifangDelta *d)
 	}
 }
 
-typedef struct Deleting
-{
-	BifangDelta *delta;
-	BifangRowWriter *writer; /* NULL before the first delete */
-} Deleting;
-
-static void
-write_delete(void *arg, BifangDeltaSource source, const Datum *key, TupleTableSlot *row)
-{
-	Deleting *deleting = arg;
-	BifangDelta *d = deleting->delta;
-	MemoryContext caller;
-
-	if (deleting->writer == NULL)
-		deleting->writer =
-			bifang_row_writer_begin(d->spec.table, d->spec.rules, BIFANG_WRITING_CHANGES);
-	caller = begin_row(d);
-	load_key(d, key);
-	bifang_row_writer_delete(deleting->writer, d->row);
-	MemoryContextSwitchTo(caller);
-}
-
-static void
-write_journal(BifangDelta *d)
-{
-	Deleting deleting = {d};
-	Tuplestorestate *rows;
-
-	bifang_journal_visit_deletes(d->journal, write_delete, &deleting);
-	if (deleting.writer != NULL)
-		bifang_row_writer_end(deleting.writer);
-	rows = bifang_journal_take_rows(d->journal);
-	drop_journal(d);
-	bifang_insert_stored_rows(d->spec.table, rows);
-}
-
 void
 bifang_delta_write(BifangDelta *d)
 {
 	Assert(d->spec.snap == NULL);
 	if (d->journal != NULL)
-		write_journal(d);
+		bifang_journal_write(d->journal, d->spec.rules);
+	drop_journal(d);
 	if (d->truncated)
 		bifang_delete_all_rows(d->spec.table, d->spec.rules);
 	for (fill_from_spill(d); d->first != NULL; fill_from_spill(d))

@@ -8,6 +8,8 @@
 #include "utils/memutils.h"
 
 #include "base/places.h"
+#include "pg/dml/apply/insert.h"
+#include "pg/dml/apply/writer.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 
@@ -161,14 +163,6 @@ bifang_journal_add(BifangJournal *j, BifangDeltaSource source, const Datum *key,
 
 /* ---- reading ---- */
 
-void
-bifang_journal_visit_deletes(BifangJournal *j, BifangJournalFn each, void *arg)
-{
-	for (uint32 i = 0; i < j->n_entries; i++)
-		if (entry_at(j, i)->row == NO_ROW)
-			each(arg, entry_at(j, i)->source, entry_at(j, i)->key, NULL);
-}
-
 /* Reads the next row that is not replaced. *number counts the rows that were read. */
 static bool
 next_row(const BifangJournal *j, TupleTableSlot *slot, uint32 *number)
@@ -185,7 +179,7 @@ next_row(const BifangJournal *j, TupleTableSlot *slot, uint32 *number)
 }
 
 void
-bifang_journal_visit_rows(BifangJournal *j, BifangJournalFn each, void *arg)
+bifang_journal_visit(BifangJournal *j, BifangJournalFn each, void *arg)
 {
 	MemoryContext old = MemoryContextSwitchTo(j->cxt);
 	TupleTableSlot *slot = MakeSingleTupleTableSlot(j->desc, &TTSOpsMinimalTuple);
@@ -196,12 +190,46 @@ bifang_journal_visit_rows(BifangJournal *j, BifangJournalFn each, void *arg)
 		bifang_row_key_of(j->keys, slot, key);
 		each(arg, find_entry(j, key, bifang_row_key_hash(j->keys, key))->source, key, slot);
 	}
+	for (uint32 i = 0; i < j->n_entries; i++)
+		if (entry_at(j, i)->row == NO_ROW)
+			each(arg, entry_at(j, i)->source, entry_at(j, i)->key, NULL);
 	ExecDropSingleTupleTableSlot(slot);
 	MemoryContextSwitchTo(old);
 }
 
-Tuplestorestate *
-bifang_journal_take_rows(BifangJournal *j)
+/* ---- writing ---- */
+
+static void
+write_deletes(const BifangJournal *j, const BifangWriteRules *rules)
+{
+	TupleTableSlot *slot = MakeSingleTupleTableSlot(j->desc, &TTSOpsVirtual);
+	MemoryContext row_cxt =
+		AllocSetContextCreate(j->cxt, "bifang journal row", ALLOCSET_DEFAULT_SIZES);
+	BifangRowWriter *w = NULL;
+
+	for (uint32 i = 0; i < j->n_entries; i++)
+	{
+		MemoryContext caller;
+
+		CHECK_FOR_INTERRUPTS();
+		if (entry_at(j, i)->row != NO_ROW)
+			continue;
+		if (w == NULL)
+			w = bifang_row_writer_begin(j->keys->rel, rules, BIFANG_WRITING_CHANGES);
+		caller = MemoryContextSwitchTo(row_cxt);
+		bifang_row_key_load(j->keys, entry_at(j, i)->key, slot);
+		bifang_row_writer_delete(w, slot);
+		MemoryContextSwitchTo(caller);
+		MemoryContextReset(row_cxt);
+	}
+	if (w != NULL)
+		bifang_row_writer_end(w);
+	ExecDropSingleTupleTableSlot(slot);
+}
+
+/* Returns a store of the rows that are not replaced, which belongs to the caller. */
+static Tuplestorestate *
+take_rows(BifangJournal *j)
 {
 	Tuplestorestate *rows = j->rows;
 	TupleTableSlot *slot;
@@ -217,4 +245,11 @@ bifang_journal_take_rows(BifangJournal *j)
 		tuplestore_puttupleslot(rows, slot);
 	ExecDropSingleTupleTableSlot(slot);
 	return rows;
+}
+
+void
+bifang_journal_write(BifangJournal *j, const BifangWriteRules *rules)
+{
+	write_deletes(j, rules);
+	bifang_insert_stored_rows(j->keys->rel, take_rows(j));
 }

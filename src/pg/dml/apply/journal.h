@@ -10,10 +10,9 @@
 
 #include "postgres.h"
 
-#include "utils/tuplestore.h"
-
 #include "pg/dml/apply/change_source.h"
 #include "pg/dml/apply/key_values.h"
+#include "pg/table/write/modify.h"
 
 typedef struct BifangJournal BifangJournal;
 
@@ -28,9 +27,9 @@ extern void bifang_journal_free(BifangJournal *j);
 extern bool bifang_journal_add(BifangJournal *j, BifangDeltaSource source, const Datum *key,
 							   TupleTableSlot *row);
 
-extern void bifang_journal_visit_deletes(BifangJournal *j, BifangJournalFn each, void *arg);
-/* The rows can be read only once, by one of these two. The store belongs to the caller. */
-extern void bifang_journal_visit_rows(BifangJournal *j, BifangJournalFn each, void *arg);
-extern Tuplestorestate *bifang_journal_take_rows(BifangJournal *j);
+/* A journal can be read only once, by one of these two. */
+extern void bifang_journal_visit(BifangJournal *j, BifangJournalFn each, void *arg);
+/* Applies the changes to the table of the keys. */
+extern void bifang_journal_write(BifangJournal *j, const BifangWriteRules *rules);
 
 #endif

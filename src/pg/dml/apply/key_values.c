@@ -111,6 +111,17 @@ bifang_row_key_of(const BifangKeyColumns *k, TupleTableSlot *row, Datum *key)
 	}
 }
 
+void
+bifang_row_key_load(const BifangKeyColumns *k, const Datum *key, TupleTableSlot *row)
+{
+	ExecStoreAllNullTuple(row);
+	for (int i = 0; i < k->n; i++)
+	{
+		row->tts_values[k->attnums[i] - 1] = key[i];
+		row->tts_isnull[k->attnums[i] - 1] = false;
+	}
+}
+
 Datum *
 bifang_row_key_copy(const BifangKeyColumns *k, const Datum *key)
 {

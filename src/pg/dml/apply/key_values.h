@@ -39,6 +39,8 @@ extern BifangKeyColumns bifang_row_key_columns(Relation rel);
  * value is NULL.
  */
 extern void bifang_row_key_of(const BifangKeyColumns *k, TupleTableSlot *row, Datum *key);
+/* Makes a virtual slot a row with that key, whose other columns are NULL. */
+extern void bifang_row_key_load(const BifangKeyColumns *k, const Datum *key, TupleTableSlot *row);
 extern Datum *bifang_row_key_copy(const BifangKeyColumns *k, const Datum *key);
 extern uint32 bifang_row_key_hash(const BifangKeyColumns *k, const Datum *key);
 extern bool bifang_row_key_equal(const BifangKeyColumns *k, const Datum *a, const Datum *b);
