@@ -64,6 +64,7 @@ typedef struct BfEngineSettings
 	bool stored_order;
 	bool threads;
 	int thread_rows_min;
+	int cores;
 
 	bool simd;
 } BfEngineSettings;

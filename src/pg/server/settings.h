@@ -36,6 +36,7 @@ extern BfSettings bifang_settings;
 #define bifang_stored_order (bifang_settings.engine.stored_order)
 #define bifang_threads (bifang_settings.engine.threads)
 #define bifang_thread_rows_min (bifang_settings.engine.thread_rows_min)
+#define bifang_cores (bifang_settings.engine.cores)
 #define bifang_create_on_ddl (bifang_settings.writing.create_on_ddl)
 #define bifang_restore_lost_tables (bifang_settings.writing.restore_lost_tables)
 #define bifang_default_server (bifang_settings.writing.default_server)
