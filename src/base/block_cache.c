@@ -39,14 +39,19 @@ bf_block_cache_accepts(size_t size)
 	return size <= bytes_max[is_large(size)] / 2;
 }
 
-static BfKeptBlock **
-list_of(BfBlockCache *c, size_t size)
+int
+bf_block_size_number(size_t size)
 {
 	const int power = power_below(size);
 
+	return (power - power_below(BF_BLOCK_BYTES_MIN)) * 4 + (int) (size >> (power - 2) & 3);
+}
+
+static BfKeptBlock **
+list_of(BfBlockCache *c, size_t size)
+{
 	BF_ASSERT(bf_block_cache_accepts(size));
-	return &c->kept[(power - power_below(BF_BLOCK_BYTES_MIN)) * 4 +
-					(int) (size >> (power - 2) & 3)];
+	return &c->kept[bf_block_size_number(size)];
 }
 
 static BfKeptBlock *

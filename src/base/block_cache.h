@@ -27,6 +27,9 @@ typedef struct BfBlockCache
 /* Rounds a size of at least BF_BLOCK_BYTES_MIN up to a multiple of a quarter of the power of two
  * below. The other functions take such sizes. */
 extern size_t bf_block_size(size_t size);
+/* Numbers such sizes from 0, for lists by size. */
+extern int bf_block_size_number(size_t size);
+
 /* Removes a block of this size from the cache and returns it; NULL if there is none. */
 extern void *bf_block_cache_take(BfBlockCache *c, size_t size);
 /* Is a block of that size small enough to be kept? */

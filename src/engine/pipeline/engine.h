@@ -40,11 +40,11 @@ extern void bf_engine_halt(BfEngine *e);
 extern void bf_engine_lock(BfEngine *e);
 extern void bf_engine_unlock(BfEngine *e);
 
-/* Returns each worker's share of an operator's working memory. */
+/* Returns the working memory of each worker of an operator. */
 static inline size_t
 bf_engine_worker_bytes(const BfEngine *e)
 {
-	return bf_spool_working_bytes(e->spool) / (size_t) e->n_workers;
+	return bf_spool_working_bytes(e->spool);
 }
 
 extern bool bf_engine_is_halted(const BfEngine *e);

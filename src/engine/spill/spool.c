@@ -43,10 +43,22 @@ struct BfSpoolWriter
 
 /* The budget ---------------------------------------------------------------------------------- */
 
+static size_t
+count_workers(const BfSpool *s)
+{
+	return (size_t) s->n_threads + 1;
+}
+
+static size_t
+budget_of(const BfSpool *s)
+{
+	return s->bytes_max > SIZE_MAX / count_workers(s) ? SIZE_MAX : s->bytes_max * count_workers(s);
+}
+
 size_t
 bf_spool_working_bytes(const BfSpool *s)
 {
-	const size_t used = s->bytes;
+	const size_t used = s->bytes / count_workers(s);
 	const size_t half_of_rest = used < s->bytes_max ? (s->bytes_max - used) / 2 : 0;
 	const size_t own = s->node_bytes > WORKING_BYTES_MIN ? s->node_bytes : WORKING_BYTES_MIN;
 
@@ -58,7 +70,7 @@ bool
 bf_spool_resize(BfSpool *s, size_t *held, size_t wanted)
 {
 	if (wanted > *held && wanted > WORKING_BYTES_MIN && wanted > s->node_bytes / 2 &&
-		s->bytes + (wanted - *held) > s->bytes_max)
+		s->bytes + (wanted - *held) > budget_of(s))
 		return false;
 	s->bytes += wanted - *held;
 	*held = wanted;
@@ -74,21 +86,14 @@ bf_spool_extent_bytes(const BfSpool *s)
 																 : EXTENT_BYTES_MIN;
 }
 
-static void
-lock_extents(BfSpool *s)
-{
-	while (atomic_exchange(&s->locked, true))
-		continue;
-}
-
 int64_t
 bf_spool_take_extent(BfSpool *s)
 {
 	int64_t position;
 
-	lock_extents(s);
+	pthread_mutex_lock(&s->lock);
 	position = s->n_free > 0 ? s->free[--s->n_free] : -1;
-	s->locked = false;
+	pthread_mutex_unlock(&s->lock);
 	return position >= 0 ? position
 						 : atomic_fetch_add(&s->file_bytes, (int64_t) bf_spool_extent_bytes(s));
 }
@@ -96,10 +101,10 @@ bf_spool_take_extent(BfSpool *s)
 void
 bf_spool_give_extent(BfSpool *s, int64_t position)
 {
-	lock_extents(s);
+	pthread_mutex_lock(&s->lock);
 	if (s->n_free < BF_SPOOL_FREE_MAX)
 		s->free[s->n_free++] = position;
-	s->locked = false;
+	pthread_mutex_unlock(&s->lock);
 }
 
 /* Writers ------------------------------------------------------------------------------------- */
@@ -150,7 +155,7 @@ admit_slab(BfSpoolWriter *w, size_t bytes)
 		w->own_bytes -= bytes;
 		return true;
 	}
-	if (s->bytes + bytes > s->bytes_max || s->stored_bytes + bytes > s->bytes_max / 2 ||
+	if (s->bytes + bytes > budget_of(s) || s->stored_bytes + bytes > budget_of(s) / 2 ||
 		w->counted + bytes > w->counted_max)
 		return false;
 	s->bytes += bytes;

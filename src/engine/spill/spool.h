@@ -5,12 +5,15 @@
  * when it gets no more. Stored bytes are read in sequence, and go to the file when they get no
  * more. Any thread may use a spool.
  *
+ * As in PostgreSQL's parallel queries, each worker brings a budget of its own.
+ *
  * The file is handed out in extents. Those that are given back are used again, since the system
  * still has their pages.
  */
 #ifndef BF_ENGINE_SPILL_SPOOL_H
 #define BF_ENGINE_SPILL_SPOOL_H
 
+#include <pthread.h>
 #include <stdatomic.h>
 
 #include "base/arena.h"
@@ -35,19 +38,22 @@ typedef struct BfSpool
 	/* The spool's creator sets the following members. */
 	BfSpoolFile *file; /* the host's callbacks for the temporary file; borrowed */
 	size_t node_bytes; /* one operator's contribution to the budget `bytes_max` */
-	size_t bytes_max;
+	size_t bytes_max;  /* the budget for each worker */
+	/* The most threads that have worked beside the owner. Each adds `bytes_max` to the budget. */
+	atomic_int n_threads;
 	/* The following members are the spool's private state. */
 	atomic_size_t bytes;
 	atomic_size_t stored_bytes; /* the part of `bytes` that holds sequentially stored rows */
 	atomic_bool has_file;
 	_Atomic int64_t file_bytes;
-	atomic_bool locked; /* spinlock for the list of free extents, `n_free` and `free` */
+	pthread_mutex_t lock; /* protects the list of free extents, `n_free` and `free` */
 	int32_t n_free;
 	int64_t free[BF_SPOOL_FREE_MAX];
 } BfSpool;
 
 /*
- * Returns the memory that an operator may use while it reads its input, or works on its partitions.
+ * Returns the memory that each worker of an operator may use while it reads the input, or works on
+ * a partition.
  */
 extern size_t bf_spool_working_bytes(const BfSpool *s);
 

@@ -42,6 +42,8 @@ extern void bifang_dirty_forget(File file);
 /* --- the callbacks ------------------------------------------------------------------------------
  */
 
+/* Tells the allocator how many threads the backend has now. */
+extern void bifang_host_count_threads(int n);
 extern void *bifang_host_alloc(const BfHost *h, size_t size);
 extern void bifang_host_free(const BfHost *h, void *ptr, size_t size);
 extern BfStatus

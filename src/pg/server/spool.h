@@ -13,10 +13,10 @@
  * Creates a query's memory budget with its spill file (a spool). Threads may use the spool while
  * `cxt` exists. Its users' arenas must be freed before `cxt`.
  */
-extern BfSpool *bifang_spool_new(MemoryContext cxt);
+extern BfSpool *bifang_spool_new(MemoryContext cxt, int n_workers);
 /*
  * Tells PostgreSQL how large the spool's temporary file has become, if it has grown by more than
- * one node's budget since the last report.
+ * one node's budget for each file since the last report.
  */
 extern BfStatus bifang_spool_report_size(BfSpool *s, BfError *err) BF_MUST_CHECK;
 /* Deletes the spool's temporary file. No thread may be using it. */

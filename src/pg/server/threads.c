@@ -105,7 +105,7 @@ take_place(void)
 		if (n >= (uint32) max_parallel_workers)
 			return false;
 	} while (!pg_atomic_compare_exchange_u32(running, &n, n + 1));
-	n_threads++;
+	bifang_host_count_threads(++n_threads);
 	return true;
 }
 
@@ -113,7 +113,7 @@ static void
 give_back_place(void)
 {
 	Assert(n_threads > 0);
-	n_threads--;
+	bifang_host_count_threads(--n_threads);
 	if (!exiting)
 		pg_atomic_sub_fetch_u32(bifang_shared(BIFANG_SHARED_THREADS), 1);
 }
@@ -175,6 +175,8 @@ bifang_workers_max(void)
 	const int allowed = Min(bifang_threads_for(bifang_thread_rows_min), THREADS_MAX / 2);
 	cpu_set_t cpus;
 
+	if (bifang_cores > 0)
+		return Max(Min(allowed, bifang_cores), 1);
 	if (allowed < 2 || sched_getaffinity(0, sizeof cpus, &cpus) != 0)
 		return Max(allowed, 1);
 	return Min(allowed, Max(CPU_COUNT(&cpus), 2));

@@ -24,7 +24,7 @@ bifang_key_sort_begin(int shares)
 		AllocSetContextCreate(CurrentMemoryContext, "bifang sorted keys", ALLOCSET_SMALL_SIZES);
 	BifangKeySort *s = MemoryContextAllocZero(cxt, sizeof *s);
 
-	s->spool = bifang_spool_new(cxt);
+	s->spool = bifang_spool_new(cxt, 1);
 	BIFANG_CHECK(bf_key_sort_new(bifang_arena(cxt, "sorted keys", SIZE_MAX), s->spool,
 								 (size_t) maintenance_work_mem * 1024 / (size_t) shares, &s->core,
 								 &s->err),

@@ -48,6 +48,7 @@ new_engine(EState *estate)
 	MemoryContext cxt =
 		AllocSetContextCreate(estate->es_query_cxt, "bifang vectors", ALLOCSET_DEFAULT_SIZES);
 	BifangEngine *e = MemoryContextAllocZero(cxt, sizeof *e);
+	const int n_workers = bifang_workers_max();
 	MemoryContext old;
 
 	*e = (BifangEngine){.estate = estate, .cxt = cxt, .callback = {free_engine, e}};
@@ -56,9 +57,9 @@ new_engine(EState *estate)
 	old = MemoryContextSwitchTo(TopMemoryContext);
 	engines = lcons(e, engines);
 	MemoryContextSwitchTo(old);
-	BIFANG_CALL(bf_engine_new, bifang_arena(cxt, "operators", SIZE_MAX), bifang_spool_new(cxt),
-				&e->core);
-	e->core->n_workers = bifang_workers_max();
+	BIFANG_CALL(bf_engine_new, bifang_arena(cxt, "operators", SIZE_MAX),
+				bifang_spool_new(cxt, n_workers), &e->core);
+	e->core->n_workers = n_workers;
 	e->core->thread_rows_min = bifang_thread_rows_min;
 	e->core->timed = (estate->es_instrument & INSTRUMENT_TIMER) != 0;
 	e->core->uses_filters = bifang_join_filters;
