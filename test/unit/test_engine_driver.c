@@ -66,7 +66,7 @@ TEST(engine_driver_ends_each_task_and_starts_again)
 		EXPECT_EQ(test_read(node, run % 2 == 0), BF_OK);
 		EXPECT(s->n_open == 0 && s->n_tasks == run * ROWS / TASK_ROWS);
 		EXPECT(node->op->count.starts == run && node->op->count.rows == run * ROWS);
-		EXPECT(node->op->count.threads > 0 && node->op->count.threads <= 3);
+		EXPECT(node->op->count.threads > 0 && node->op->count.threads <= 4);
 		if (run == 2)
 			bf_engine_release_threads(t->engine);
 	}

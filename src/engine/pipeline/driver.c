@@ -12,6 +12,8 @@
 #define JOBS_MAX (BF_SLOTS_MAX - 2)
 /* A stream that may end early reads so many chunks before it opens further tasks. */
 #define STEPS_ALONE 4
+/* Waking threads pays for so many times fewer rows than starting them. */
+#define WAKING_GAIN 32
 #define QUEUE_BYTES_MAX ((size_t) 8 << 20)
 
 static BfEngine *
@@ -97,7 +99,7 @@ bf_stream_open(BfOperator *input, bool whole, BfStream **out, BfError *err)
 
 	BF_TRY(bf_operator_start(input, err));
 	limits.n_tasks = limits.n_tasks < JOBS_MAX ? limits.n_tasks : JOBS_MAX;
-	limits.queue_bytes = bf_spool_working_bytes(e->spool) / (size_t) limits.n_tasks;
+	limits.queue_bytes = bf_engine_worker_bytes(e) / JOBS_PER_WORKER;
 	return open_run(input, limits, whole, out, err);
 }
 
@@ -149,14 +151,16 @@ add_job(BfStream *run, const BfTask *task)
 	run->rows += task->rows;
 }
 
-/* A single task is the owner's, unless the owner delegates. */
+/* A single task is the owner's, unless the owner delegates. Threads that exist cost little. */
 static bool
 wants_threads(const BfStream *run, const BfTask *newest)
 {
+	const BfEngine *e = engine_of(run);
+	const int64_t rows_min = e->thread_rows_min / (e->pool->n_threads > 0 ? WAKING_GAIN : 1);
+
 	if (run->delegates)
 		return !newest->owner_only;
-	return engine_of(run)->n_workers > 1 && run->rows >= engine_of(run)->thread_rows_min &&
-		   (run->shared || run->n_open > 1);
+	return e->n_workers > 1 && run->rows >= rows_min && (run->shared || run->n_open > 1);
 }
 
 static BfStatus
@@ -200,7 +204,7 @@ serve(BfThreadPool *p, BfiJob *job, BfError *err)
 	if (status != BF_OK)
 		*r.err = *err;
 	job->request = NULL;
-	pthread_cond_broadcast(&p->for_answers);
+	bfi_pool_wake(p, &p->for_answers, true);
 	return status == BF_ERR_VALUE ? BF_OK : status;
 }
 
@@ -238,7 +242,7 @@ leave_own(BfStream *run, bool done)
 	bfi_pool_leave(run->own, done);
 	pthread_mutex_unlock(&p->lock);
 	if (!done)
-		pthread_cond_broadcast(&p->for_threads);
+		pthread_cond_signal(&p->for_threads);
 	run->own = NULL;
 }
 
@@ -357,7 +361,7 @@ pop_block(BfStream *run, BfiJob *job)
 	job->first = run->held->next;
 	job->queued_bytes -= run->held->bytes.len + sizeof *run->held;
 	if (job->state == BFI_JOB_WAITING && job->queued_bytes <= run->queue_bytes / 2)
-		pthread_cond_broadcast(&engine_of(run)->pool->for_threads);
+		bfi_pool_wake(engine_of(run)->pool, &engine_of(run)->pool->for_threads, false);
 }
 
 static BfStatus

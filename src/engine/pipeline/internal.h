@@ -132,6 +132,8 @@ struct BfThreadPool
 extern BfiJob *bfi_pool_take(BfStream *run, bool owner);
 /* Releases a running job: marks it as done, or as waiting for a worker again. */
 extern void bfi_pool_leave(BfiJob *job, bool done);
+/* Wakes one or all of those that wait for a condition. Gives up the lock meanwhile. */
+extern void bfi_pool_wake(BfThreadPool *p, pthread_cond_t *waiters, bool all);
 /* The main thread waits for a signal from a thread, but no longer than a cancel may be delayed. */
 extern void bfi_pool_await_threads(BfThreadPool *p);
 

@@ -2,9 +2,13 @@
  * engine/pipeline/pool.c: the threads, which run jobs (driver.h) and plain work (work.h).
  */
 #include "engine/pipeline/internal.h"
+
+#include "base/minmax.h"
 #include "engine/spill/block.h"
 
 #define QUEUED_TEXT_BYTES ((size_t) 1 << 20)
+/* So many workers finish tasks faster than an owner that is in a task of its own can open them. */
+#define DISPATCHED_WORKERS_MIN 4
 #define WAIT_US 20000
 #define US_PER_SECOND 1000000
 
@@ -15,6 +19,18 @@ typedef struct Relay
 	BfThreadPool *pool;
 	BfiJob *job;
 } Relay;
+
+/* A thread that is woken under the lock would only wait for that lock. */
+void
+bfi_pool_wake(BfThreadPool *p, pthread_cond_t *waiters, bool all)
+{
+	pthread_mutex_unlock(&p->lock);
+	if (all)
+		pthread_cond_broadcast(waiters);
+	else
+		pthread_cond_signal(waiters);
+	pthread_mutex_lock(&p->lock);
+}
 
 /* Jobs ---------------------------------------------------------------------------------------- */
 
@@ -33,6 +49,26 @@ comes_before(const BfiJob *a, const BfiJob *b)
 	return a->sequence < b->sequence;
 }
 
+static int32_t
+threads_wanted(const BfStream *run)
+{
+	const int32_t n_workers = run->input->engine->n_workers;
+
+	return BF_MIN(n_workers - (n_workers < DISPATCHED_WORKERS_MIN), run->n_open);
+}
+
+/* True if the run has a thread for each worker, so that the owner only opens and ends tasks. */
+static bool
+is_dispatched(const BfStream *run)
+{
+	const BfEngine *e = run->input->engine;
+
+	for (const BfStream *other = e->pool->runs; other != NULL; other = other->next)
+		if (other->shared != (other == run))
+			return false;
+	return e->n_workers >= DISPATCHED_WORKERS_MIN && e->pool->n_threads >= threads_wanted(run);
+}
+
 /* An owner that delegates takes only the first job, and that only if no thread can. */
 static bool
 may_take(const BfiJob *job, bool owner)
@@ -41,8 +77,10 @@ may_take(const BfiJob *job, bool owner)
 
 	if (!owner)
 		return !job->task.owner_only;
-	return !run->delegates || (job->sequence == run->n_opened - run->n_open &&
-							   (job->task.owner_only || run->input->engine->pool->n_threads == 0));
+	if (!run->delegates)
+		return job->task.owner_only || !is_dispatched(run);
+	return job->sequence == run->n_opened - run->n_open &&
+		   (job->task.owner_only || run->input->engine->pool->n_threads == 0);
 }
 
 /* A job of a stream may change its worker, so it has a slot of its own. */
@@ -50,10 +88,11 @@ BfiJob *
 bfi_pool_take(BfStream *run, bool owner)
 {
 	const int32_t free_slot = owner ? 0 : __builtin_ctzll(~(run->slots | 1));
+	const int32_t n_workers = run->input->engine->n_workers;
 	BfiJob *best = NULL;
 
 	if (run->stopping || (!owner && !run->shared) ||
-		(run->consume != NULL && free_slot >= run->input->engine->n_workers))
+		(run->consume != NULL && free_slot >= n_workers + (n_workers >= DISPATCHED_WORKERS_MIN)))
 		return NULL;
 	for (BfiJob *job = run->jobs; job < run->jobs + run->n_jobs; job++)
 		if (job->state == BFI_JOB_WAITING && may_take(job, owner) && has_room(job) &&
@@ -71,13 +110,10 @@ bfi_pool_take(BfStream *run, bool owner)
 void
 bfi_pool_leave(BfiJob *job, bool done)
 {
-	BfThreadPool *p = job->run->input->engine->pool;
-
 	job->state = done ? BFI_JOB_DONE : BFI_JOB_WAITING;
 	if (job->status == BF_OK)
 		job->run->slots &= ~(UINT64_C(1) << job->slot);
 	job->run->attention += done;
-	pthread_cond_signal(&p->for_owner);
 }
 
 void
@@ -105,6 +141,7 @@ static BfStatus
 enqueue(BfiJob *job, BfiQueued *q, BfStatus status)
 {
 	const BfEngine *e = job->run->input->engine;
+	bool is_first;
 
 	if (status != BF_OK)
 	{
@@ -116,9 +153,10 @@ enqueue(BfiJob *job, BfiQueued *q, BfStatus status)
 	job->last = q;
 	job->queued_bytes += q->bytes.len + sizeof *q;
 	job->lends = q->lender != NULL;
-	if (job->first == q)
-		pthread_cond_signal(&e->pool->for_owner);
+	is_first = job->first == q;
 	pthread_mutex_unlock(&e->pool->lock);
+	if (is_first)
+		pthread_cond_signal(&e->pool->for_owner);
 	return BF_OK;
 }
 
@@ -199,7 +237,7 @@ send_request(BfRelay *relay, BfOwnerCall call, void *arg, BfError *err)
 	job->request = &request;
 	job->run->attention++;
 	p->n_blocked++;
-	pthread_cond_signal(&p->for_owner);
+	bfi_pool_wake(p, &p->for_owner, false);
 	while (job->request != NULL && !job->run->stopping && !p->halted)
 		pthread_cond_wait(&p->for_answers, &p->lock);
 	answered = job->request == NULL;
@@ -224,6 +262,7 @@ work_on(BfThreadPool *p, BfiJob *job)
 		pthread_mutex_lock(&p->lock);
 	}
 	bfi_pool_leave(job, done);
+	bfi_pool_wake(p, &p->for_owner, false);
 }
 
 /* Comes and goes with the lock. */
@@ -277,17 +316,26 @@ bfi_pool_add_threads(BfThreadPool *p, int32_t n)
 void
 bfi_pool_grow(BfThreadPool *p, BfStream *run)
 {
-	const int32_t wanted = run->input->engine->n_workers - 1;
+	BfSpool *spool = run->input->engine->spool;
+	bool was_shared;
 	int32_t blocked;
 
 	pthread_mutex_lock(&p->lock);
+	was_shared = run->shared;
 	run->shared = true;
 	blocked = p->n_blocked;
 	for (const BfiJob *job = run->jobs; job < run->jobs + run->n_jobs; job++)
 		blocked -= job->request != NULL;
 	pthread_mutex_unlock(&p->lock);
-	pthread_cond_broadcast(&p->for_threads);
-	bfi_pool_add_threads(p, (wanted < run->n_open ? wanted : run->n_open) + blocked);
+	/* Each new job needs one thread, but those before the first were not offered to any. */
+	if (was_shared)
+		pthread_cond_signal(&p->for_threads);
+	else
+		pthread_cond_broadcast(&p->for_threads);
+	bfi_pool_add_threads(p, threads_wanted(run) + blocked);
+	if (spool != NULL)
+		spool->n_threads =
+			BF_MAX(spool->n_threads, BF_MIN(p->n_threads, run->input->engine->n_workers - 1));
 }
 
 void
