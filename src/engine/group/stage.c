@@ -8,8 +8,9 @@
 #include "engine/compute/hash.h"
 #include "engine/group/internal.h"
 #include "engine/pipeline/driver.h"
+#include "engine/pipeline/each.h"
 
-/* A worker's table of more groups is not merged by the owner alone. */
+/* If the threads' tables have more groups together, the owner does not merge them alone. */
 #define MERGED_GROUPS_MAX 65536
 
 typedef struct Stage
@@ -182,23 +183,35 @@ list_collectors(const Stage *g, int32_t set, BfCollector **list)
 }
 
 static BfStatus
-finish(Stage *g, BfCollector *const *list, int32_t n, BfError *err)
+flush_collector(void *list, int32_t number, BfError *err)
+{
+	return bf_collector_flush(((BfCollector **) list)[number], err);
+}
+
+/* The owner merges small tables. Large ones go to partitions, which all workers then share. */
+static BfStatus
+finish(Stage *g, BfCollector **list, int32_t n, BfError *err)
 {
 	bool partitioned = false;
+	int64_t n_groups = 0;
 
 	g->n_inputs = g->next_part = 0;
 	for (int32_t i = 0; i < n; i++)
+	{
 		partitioned |= list[i]->parts != NULL;
+		n_groups += i > 0 ? bf_aggregate_groups(list[i]->table) : 0;
+	}
+	partitioned |= n_groups > MERGED_GROUPS_MAX;
 	for (int32_t i = 1; i < n && !partitioned; i++)
 	{
-		if (bf_aggregate_groups(list[i]->table) <= MERGED_GROUPS_MAX)
-			BF_TRY(bf_collector_merge(list[0], list[i], err));
-		partitioned = list[0]->parts != NULL || bf_aggregate_groups(list[i]->table) > 0;
+		BF_TRY(bf_collector_merge(list[0], list[i], err));
+		partitioned = list[0]->parts != NULL;
 	}
 	g->table = partitioned ? NULL : list[0]->table;
+	if (partitioned)
+		BF_TRY(bf_engine_each(g->op.engine, n, INT32_MAX, flush_collector, (void *) list, err));
 	for (int32_t i = 0; partitioned && i < n; i++)
 	{
-		BF_TRY(bf_collector_flush(list[i], err));
 		g->inputs[g->n_inputs++] = list[i]->parts;
 		(g->whole != NULL ? g->whole : g)->op.count.partitioned_rows +=
 			bf_parts_rows(list[i]->parts);
@@ -209,8 +222,7 @@ finish(Stage *g, BfCollector *const *list, int32_t n, BfError *err)
 static void
 share_memory(Stage *g)
 {
-	const size_t bytes = g->how.in_order ? bf_spool_working_bytes(g->op.engine->spool)
-										 : bf_engine_worker_bytes(g->op.engine);
+	const size_t bytes = bf_engine_worker_bytes(g->op.engine);
 
 	for (int32_t i = -1; i < g->collecting.n_sets; i++)
 	{

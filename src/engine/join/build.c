@@ -66,7 +66,7 @@ prepare_spill(BfiJoinBuild *b, State *s, BfError *err)
 		b->side.shape.n_parts = bf_parts_count_for(
 			(double) bf_join_table_bytes(b->table) * growth / 2, bf_engine_worker_bytes(e) / 2);
 	BF_TRY(bf_hash_filter_init(s->state.arena, (int64_t) (so_far * growth),
-							   bf_spool_working_bytes(e->spool) / 2, &b->hashes, err));
+							   bf_engine_worker_bytes(e) / 2, &b->hashes, err));
 	b->spilled = true;
 	return BF_OK;
 }
@@ -267,7 +267,7 @@ start(BfOperator *op, BfError *err)
 	if (b->spilled || b->gave_up)
 		return BF_OK;
 	bf_operator_drop_states(op);
-	BF_TRY(bf_join_table_index(b->table, err));
+	BF_TRY(bf_join_table_index(b->table, op->engine, err));
 	if (!op->engine->uses_filters || bfi_join_keeps_unmatched(b->how))
 		return BF_OK;
 	BF_TRY(bfi_join_filters_new(op->arena, b->table, op->parent, &b->filters, err));

@@ -213,7 +213,7 @@ load_table(BfiPartJoiner *j, BfError *err)
 	j->build_row = 1;
 	j->phase = PHASE_PROBE;
 	bf_parts_rewind(j->readers[0]);
-	return bf_join_table_index(j->table, err);
+	return bf_join_table_index(j->table, NULL, err);
 }
 
 static BfStatus

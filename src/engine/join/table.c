@@ -3,9 +3,11 @@
  */
 #include "engine/join/table.h"
 
+#include "base/minmax.h"
 #include "base/sort.h"
 #include "engine/compute/hash.h"
 #include "engine/join/top_internal.h"
+#include "engine/pipeline/each.h"
 #include "kernels/kernels.h"
 
 /* Up to three slots, and a share of the spans. */
@@ -16,6 +18,10 @@
 #define PRESENT_BITS_PER_ROW 128
 #define PRESENT_BITS_MIN (UINT64_C(1) << 21)
 #define ROWS_AHEAD 16
+/* Threads insert rows with atomic operations, which pay from so many workers on. */
+#define FILLING_WORKERS_MIN 3
+/* Each of them gets at least this part of the rows from which threads pay. */
+#define FILLING_PART 16
 
 typedef struct Ranked
 {
@@ -90,39 +96,77 @@ choose_slots(BfJoinTable *t, BfError *err)
 	return BF_OK;
 }
 
-/* Rows first to first + n, whose keys are these lanes. Sets heads[i] to the first row of the key.
+/* Stores `value` in a slot that is free. Returns the slot's value, which may be another thread's.
  */
+static inline uint32_t
+claim_slot(uint32_t *slot, uint32_t value, const bool shared)
+{
+	uint32_t found = __atomic_load_n(slot, __ATOMIC_RELAXED);
+
+	if (found != 0)
+		return found;
+	if (!shared)
+		return *slot = value;
+	return __atomic_compare_exchange_n(slot, &found, value, false, __ATOMIC_RELAXED,
+									   __ATOMIC_RELAXED)
+			   ? value
+			   : found;
+}
+
+/* Returns the row that stands for the key of row i of the lanes, which is the table's row `own`. */
+static inline uint32_t
+insert_hashed(const BfJoinTable *t, int64_t hash, const BfLane *const *keys, int64_t i,
+			  uint32_t own, const bool shared)
+{
+	const uint32_t tag = bfi_join_tag(t, hash);
+
+	for (uint64_t at = (uint64_t) hash;; at++)
+	{
+		const uint32_t found = claim_slot(&t->slots[at & (t->n_slots - 1)], tag | own, shared);
+		bool same = (found & ~t->row_mask) == tag;
+
+		for (int32_t k = 0; same && found != (tag | own) && k < t->how->n_keys; k++)
+			same = bfi_join_key_equals(bfi_join_key_column(t, k), found & t->row_mask, keys[k], i);
+		if (same)
+			return found & t->row_mask;
+	}
+}
+
+/* Rows first to first + n, whose keys are these lanes. Sets heads[i] to the row that stands for
+ * the key. */
 static void
-insert_rows(BfJoinTable *t, const BfLane *const *keys, const uint64_t *rows, int32_t n,
-			uint32_t first, uint32_t *heads)
+insert_rows(const BfJoinTable *t, const BfLane *const *keys, const uint64_t *rows, int32_t n,
+			uint32_t first, bool shared, uint32_t *heads)
 {
 	int64_t hashes[BF_BATCH_ROWS + ROWS_AHEAD];
 
 	if (t->direct)
 	{
-		BF_EACH_ROW(rows, n, {
-			uint32_t *slot = &t->slots[bfi_join_distance(t, keys[0]->data.ints[i])];
-
-			heads[i] = *slot = *slot != 0 ? *slot : first + (uint32_t) i;
-		});
+		BF_EACH_ROW(rows, n,
+					heads[i] = claim_slot(&t->slots[bfi_join_distance(t, keys[0]->data.ints[i])],
+										  first + (uint32_t) i, shared));
 		return;
 	}
 	bf_hash_rows(keys, t->how->n_keys, t->seed, rows, n, hashes);
 	memset(hashes + n, 0, ROWS_AHEAD * sizeof *hashes);
 	BF_EACH_ROW(rows, n, {
-		uint32_t *slot = bfi_join_slot(t, hashes[i], keys, i);
-
 		__builtin_prefetch(&t->slots[(uint64_t) hashes[i + ROWS_AHEAD] & (t->n_slots - 1)]);
-		if (*slot == 0)
-			*slot = bfi_join_tag(t, hashes[i]) | (first + (uint32_t) i);
-		heads[i] = *slot & t->row_mask;
+		heads[i] = insert_hashed(t, hashes[i], keys, i, first + (uint32_t) i, shared);
 	});
-	if (t->present != NULL)
-		BF_EACH_ROW(rows, n, {
-			const uint64_t distance = bfi_join_distance(t, keys[0]->data.ints[i]);
+}
 
-			t->present[distance / 64] |= UINT64_C(1) << distance % 64;
-		});
+/* A NULL key has some value in the keys' range, whose bit only costs a look-up. */
+static void
+mark_present(const BfJoinTable *t)
+{
+	const int64_t *keys = bf_column_words(bfi_join_key_column(t, 0));
+
+	for (uint32_t row = 1; row < t->columns->n; row++)
+	{
+		const uint64_t distance = bfi_join_distance(t, keys[row]);
+
+		t->present[distance / 64] |= UINT64_C(1) << distance % 64;
+	}
 }
 
 /* Lanes that borrow the keys of n rows. `rows` gets those without a NULL key. */
@@ -145,23 +189,52 @@ borrow_keys(const BfJoinTable *t, uint32_t first, int32_t n, BfLane *lanes, uint
 	}
 }
 
-/* *heads stays NULL while each key has one row. Else it has, by row, the first row of its key, and
- * 0 for a NULL key. */
-static BfStatus
-fill_slots(BfJoinTable *t, uint32_t **heads, BfError *err)
+/* The rows of a table in equal shares. One more round of the loop makes the bitmap `present`. */
+typedef struct Filling
 {
-	const bool wants_all =
-		t->how->pairs || t->how->test.has_condition || t->how->build_rows != BF_JOIN_NONE;
-	const uint32_t end = t->columns->n;
+	const BfJoinTable *table;
+	int32_t n_shares;
+	/* By row, the row that stands for its key, and 0 for a NULL key. A share stores its own only
+	 * once it has seen a key twice, which spares unique keys the memory. A top join needs all. */
+	uint32_t *heads;
+	bool repeats[BF_SLOTS_MAX];
+} Filling;
+
+static uint32_t
+first_row_of(const Filling *f, int32_t share)
+{
+	return 1 + (uint32_t) ((uint64_t) (f->table->columns->n - 1) * (uint64_t) share /
+						   (uint64_t) f->n_shares);
+}
+
+/* A row with a NULL key may be its own head too, since no slot leads to it. */
+static void
+make_own_heads(uint32_t *heads, uint32_t first, uint32_t end)
+{
+	for (uint32_t row = first; row < end; row++)
+		heads[row] = row;
+}
+
+static BfStatus
+fill_share(void *arg, int32_t share, BfError *err)
+{
+	Filling *f = arg;
+	const BfJoinTable *t = f->table;
+	const uint32_t end = first_row_of(f, share + 1);
 	BfLane lanes[BF_JOIN_KEYS_MAX];
 	const BfLane *keys[BF_JOIN_KEYS_MAX];
+	bool has_heads = t->how->top != NULL;
 
+	if (share == f->n_shares)
+	{
+		mark_present(t);
+		return BF_OK;
+	}
 	for (int32_t k = 0; k < BF_JOIN_KEYS_MAX; k++)
 		keys[k] = &lanes[k];
-
-	for (uint32_t first = 1; first < end; first += BF_BATCH_ROWS)
+	for (uint32_t first = first_row_of(f, share); first < end; first += BF_BATCH_ROWS)
 	{
-		const int32_t n = (int32_t) (end - first < BF_BATCH_ROWS ? end - first : BF_BATCH_ROWS);
+		const int32_t n = (int32_t) BF_MIN(end - first, BF_BATCH_ROWS);
 		uint64_t rows[BF_VALIDITY_WORDS];
 		uint32_t own[BF_BATCH_ROWS];
 		bool repeats = false;
@@ -169,19 +242,47 @@ fill_slots(BfJoinTable *t, uint32_t **heads, BfError *err)
 		BF_TRY(bf_check_cancel(bf_arena_host(t->arena), err));
 		borrow_keys(t, first, n, lanes, rows);
 		memset(own, 0, (size_t) n * sizeof *own);
-		insert_rows(t, keys, rows, n, first, own);
-		for (int32_t i = 0; *heads == NULL && i < n; i++)
+		insert_rows(t, keys, rows, n, first, f->n_shares > 1, own);
+		for (int32_t i = 0; f->heads != NULL && !has_heads && i < n; i++)
 			repeats |= (own[i] != first + (uint32_t) i) & (own[i] != 0);
-		if (repeats && wants_all)
-		{
-			/* An earlier row with a NULL key is its own head, which no slot leads to. */
-			BF_NEW_RAW(t->arena, *heads, end, err);
-			for (uint32_t row = 0; row < first; row++)
-				(*heads)[row] = row;
-		}
-		if (*heads != NULL)
-			memcpy(*heads + first, own, (size_t) n * sizeof *own);
+		if (repeats)
+			make_own_heads(f->heads, first_row_of(f, share), first);
+		has_heads |= repeats;
+		if (has_heads)
+			memcpy(f->heads + first, own, (size_t) n * sizeof *own);
 	}
+	f->repeats[share] = has_heads;
+	return BF_OK;
+}
+
+/* Sets *heads as Filling describes it; to NULL if no spans are needed. */
+static BfStatus
+fill_slots(BfJoinTable *t, BfEngine *e, uint32_t **heads, BfError *err)
+{
+	const uint32_t n = t->columns->n;
+	const BfArenaMark mark = bf_arena_mark(t->arena);
+	bool has_spans = false;
+	Filling f = {.table = t, .n_shares = 1};
+
+	if (t->how->top != NULL || t->how->pairs || t->how->test.has_condition ||
+		t->how->build_rows != BF_JOIN_NONE)
+		BF_NEW_RAW(t->arena, f.heads, n, err);
+	if (e != NULL && e->n_workers >= FILLING_WORKERS_MIN)
+		f.n_shares =
+			(int32_t) BF_MIN(n / (e->thread_rows_min / FILLING_PART + 1) + 1, e->n_workers);
+	if (f.n_shares > 1)
+		BF_TRY(bf_engine_each(e, f.n_shares + (t->present != NULL), n, fill_share, &f, err));
+	else
+		for (int32_t i = 0; i <= (t->present != NULL); i++)
+			BF_TRY(fill_share(&f, i, err));
+	for (int32_t i = 0; i < f.n_shares; i++)
+		has_spans |= f.repeats[i];
+	for (int32_t i = 0; has_spans && i < f.n_shares; i++)
+		if (!f.repeats[i])
+			make_own_heads(f.heads, first_row_of(&f, i), first_row_of(&f, i + 1));
+	if (!has_spans)
+		bf_arena_rewind(t->arena, mark);
+	*heads = has_spans ? f.heads : NULL;
 	return BF_OK;
 }
 
@@ -264,16 +365,14 @@ sort_spans(BfJoinTable *t, BfError *err)
 }
 
 BfStatus
-bf_join_table_index(BfJoinTable *t, BfError *err)
+bf_join_table_index(BfJoinTable *t, BfEngine *e, BfError *err)
 {
 	uint32_t *heads = NULL;
 
 	bf_arena_reset(t->arena);
 	*t = (BfJoinTable){t->how, t->columns, t->arena, t->seed, .epoch = bf_lane_new_epoch()};
 	BF_TRY(choose_slots(t, err));
-	if (t->how->top != NULL)
-		BF_NEW_RAW(t->arena, heads, t->columns->n, err);
-	BF_TRY(fill_slots(t, &heads, err));
+	BF_TRY(fill_slots(t, e, &heads, err));
 	if (heads != NULL)
 		BF_TRY(make_spans(t, heads, err));
 	if (heads != NULL && t->how->range != NULL)

@@ -1,8 +1,8 @@
 /*
  * engine/join/table.h: rows of a join's build side, and the index of their keys.
  *
- * The index leads to the first row of a key. Where keys repeat, that row has a range of `members`
- * with all rows of its key. Once the table is indexed, threads may share it.
+ * The index leads to one row of a key, which is called its first. Where keys repeat, that row has a
+ * range of `members` with all rows of its key. Once the table is indexed, threads may share it.
  */
 #ifndef BF_ENGINE_JOIN_TABLE_H
 #define BF_ENGINE_JOIN_TABLE_H
@@ -58,7 +58,8 @@ extern BfStatus bf_join_table_new(BfArena *a, const BfJoining *how, BfShape shap
 								  BfJoinTable **out, BfError *err) BF_MUST_CHECK;
 /* Estimates the memory that the table takes once it is indexed. */
 extern size_t bf_join_table_bytes(const BfJoinTable *t);
-extern BfStatus bf_join_table_index(BfJoinTable *t, BfError *err) BF_MUST_CHECK;
+/* Makes the index. With an engine, whose owner must be the caller, its threads help. */
+extern BfStatus bf_join_table_index(BfJoinTable *t, BfEngine *e, BfError *err) BF_MUST_CHECK;
 extern void bf_join_table_reset_matches(BfJoinTable *t);
 
 /*

@@ -142,7 +142,7 @@ load_piece(BfiTopMerger *m, BfError *err)
 		BF_TRY(bf_columns_append(m->table->columns, m->writer, &build->rest, err));
 		BF_TRY(read_chunk(build, err));
 	}
-	return bf_join_table_index(m->table, err);
+	return bf_join_table_index(m->table, NULL, err);
 }
 
 /* Does the table have all rows that this probe row admits? */

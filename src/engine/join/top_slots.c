@@ -162,7 +162,7 @@ bfi_top_slots_make(BfArena *a, BfOperator *probe, const BfJoining *how, BfiTopSl
 		BF_TRY(read_probe_side(&r, probe, true, err));
 	bf_arena_rewind(r.arena, (BfArenaMark){0});
 	if (r.fits)
-		return bf_join_table_index(slots->table, err);
+		return bf_join_table_index(slots->table, NULL, err);
 	slots->table = NULL;
 	(void) bf_spool_resize(r.spool, &slots->held_bytes, 0);
 	return BF_OK;
