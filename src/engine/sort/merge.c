@@ -38,6 +38,8 @@ struct BfMerge
 {
 	BfOrder order;
 	BfShape shape;
+	BfMergeEdge from;
+	BfMergeEdge to;
 	int32_t n;
 	Input *inputs;
 	Code *tree;		/* the winner, and then the loser of each match */
@@ -150,24 +152,62 @@ decide(const BfMerge *m, uint32_t first, Code *winner, Code *loser, BfError *err
 	return BF_OK;
 }
 
+/* Sets *n to the number of rows in a run's current block that precede the edge. */
+static BfStatus
+count_before(const BfMerge *m, uint32_t input, BfMergeEdge edge, int32_t *n, BfError *err)
+{
+	const BfChunk *block = &m->inputs[input].reader.out.chunk;
+
+	*n = 0;
+	for (int32_t end = block->n; *n < end;)
+	{
+		const int32_t middle = *n + (end - *n) / 2;
+		int order;
+
+		BF_TRY(bf_order_compare(m->order, block->lanes, middle, edge.keys, 0, &order, err));
+		if (order < 0 || (order == 0 && (int32_t) input <= edge.run))
+			*n = middle + 1;
+		else
+			end = middle;
+	}
+	return BF_OK;
+}
+
+/* Reads a run's next block that has rows between the edges. If there is none, the run has ended. */
+static BfStatus
+read_block(BfMerge *m, uint32_t input, BfError *err)
+{
+	Input *in = &m->inputs[input];
+	const BfTape *tape = in->run.tape;
+
+	while (in->run.first < in->run.end)
+	{
+		BF_TRY(bf_tape_read(&in->reader, tape->shape.spool, bf_tape_block(tape, in->run.first++),
+							err));
+		in->row = 0;
+		in->n = in->reader.out.chunk.n;
+		if (in->run.begins_earlier)
+			BF_TRY(count_before(m, input, m->from, &in->row, err));
+		in->run.begins_earlier = false;
+		if (in->run.first == in->run.end && m->to.keys != NULL)
+			BF_TRY(count_before(m, input, m->to, &in->n, err));
+		if (in->row < in->n)
+			return BF_OK;
+	}
+	in->row = in->n = 0;
+	return BF_OK;
+}
+
 /* Lets the first row of a run's next block play. While the tree is being filled, it stops at an
  * empty node. */
 static BfStatus
 play_block(BfMerge *m, uint32_t input, BfError *err)
 {
-	Input *in = &m->inputs[input];
-	const BfTape *tape = in->run.tape;
 	uint32_t node = (input + (uint32_t) m->n) / 2;
-	Code winner = CODE_ENDED | input;
+	Code winner;
 
-	in->row = in->n = 0;
-	if (in->run.first < in->run.end)
-	{
-		BF_TRY(bf_tape_read(&in->reader, tape->shape.spool, bf_tape_block(tape, in->run.first++),
-							err));
-		in->n = in->reader.out.chunk.n;
-		winner = input;
-	}
+	BF_TRY(read_block(m, input, err));
+	winner = m->inputs[input].n > 0 ? input : CODE_ENDED | input;
 	for (; node > 0 && m->tree[node] != CODE_NONE; node /= 2)
 		BF_TRY(decide(m, 0, &winner, &m->tree[node], err));
 	m->tree[node] = winner;
@@ -209,14 +249,17 @@ play_row(BfMerge *m, uint32_t input, BfError *err)
 /* The merge ----------------------------------------------------------------------------------- */
 
 BfStatus
-bf_merge_new(BfArena *a, BfOrder order, BfShape shape, const BfRun *runs, int32_t n, BfMerge **out,
-			 BfError *err)
+bf_merge_new(BfArena *a, const BfMerging *how, BfMerge **out, BfError *err)
 {
+	const BfShape shape = how->shape;
+	const int32_t n = how->n_runs;
 	BfMerge *m;
 
 	BF_NEW(a, m, 1, err);
-	m->order = order;
+	m->order = how->order;
 	m->shape = shape;
+	m->from = how->from;
+	m->to = how->to;
 	m->n = n;
 	BF_NEW(a, m->inputs, n, err);
 	BF_NEW(a, m->tree, n, err);
@@ -224,7 +267,7 @@ bf_merge_new(BfArena *a, BfOrder order, BfShape shape, const BfRun *runs, int32_
 	for (int32_t i = 0; i < n; i++)
 	{
 		m->tree[i] = CODE_NONE;
-		m->inputs[i].run = runs[i];
+		m->inputs[i].run = how->runs[i];
 		BF_TRY(bf_tape_reader_init(a, shape.n_lanes, &m->inputs[i].reader, err));
 	}
 	for (int32_t i = 0; i < n; i++)

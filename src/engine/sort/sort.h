@@ -1,8 +1,8 @@
 /*
  * engine/sort/sort.h: the operator for ORDER BY, also with a LIMIT.
  *
- * Each worker sorts the rows that it gets, and the owner merges them. Rows that tie come in any
- * order, unless the sort is stable.
+ * Each worker sorts the rows that it gets. Many rows are then merged in ranges (ranges.h), with a
+ * task for each; few are one task. Rows that tie come in any order, unless the sort is stable.
  */
 #ifndef BF_ENGINE_SORT_SORT_H
 #define BF_ENGINE_SORT_SORT_H

@@ -3,6 +3,7 @@
  */
 #include "engine/sort/sorter.h"
 
+#include "base/minmax.h"
 #include "base/owner.h"
 #include "engine/compute/top.h"
 #include "engine/sort/abbreviate.h"
@@ -10,6 +11,8 @@
 /* A merge holds one block of each run, so short blocks let it take more runs at once. */
 #define RUN_BLOCK_ROWS 1024
 #define RUN_BYTES_MAX ((size_t) 64 << 20)
+/* The heads of runs may take this part of the memory. */
+#define HEADS_PART 4
 #define FAN_IN_MIN 8
 #define FAN_IN_MAX 1024
 #define BLOCK_BYTES_PER_VALUE 12
@@ -30,6 +33,8 @@ struct BfSorter
 	BfArena *of_runs; /* has the tapes and the merge */
 	BfTape *tape;	  /* NULL until needed */
 	BfBuffer *runs;	  /* BfRun */
+	size_t heads_bytes;
+	BfLane *head_lanes;
 	/* The members of a sort with a limit. */
 	BfTop top;		  /* without a heap: it is not used */
 	BfColumns *spare; /* NULL until the rows have been cut, as is the next */
@@ -73,6 +78,7 @@ bf_sorter_new(BfArena *a, const BfSorting *how, BfSorter **out, BfError *err)
 	BF_TRY(bf_columns_writer_new(a, how->shape.n_lanes, &s->writer, err));
 	BF_TRY(bf_fetcher_init(a, how->shape.n_lanes, &s->out, err));
 	BF_TRY(bf_buffer_new(a, SIZE_MAX, &s->runs, err));
+	BF_NEW(a, s->head_lanes, how->shape.n_lanes, err);
 	return bf_arena_child(a, "runs", SIZE_MAX, &s->of_runs, err);
 }
 
@@ -140,22 +146,63 @@ new_tape(const BfSorter *s, BfTape **out, BfError *err)
 	return bf_tape_new(s->of_runs, shape, out, err);
 }
 
+/* Notes the keys of the first rows of the blocks from `block` on, which have the chunk's rows. */
+static BfStatus
+add_heads(BfSorter *s, const BfChunk *chunk, const BfTape *tape, int64_t block, BfColumns *heads,
+		  BfError *err)
+{
+	BfChunk firsts = {.n = chunk->n, .lanes = s->head_lanes};
+	const size_t before = bf_columns_bytes(heads);
+
+	for (int32_t i = 0; i < s->how.shape.n_lanes; i++)
+		s->head_lanes[i] = bf_lane_nulls(s->how.shape.kinds[i]);
+	for (const BfSortKey *key = s->how.order.keys; key < s->how.order.keys + s->how.order.n_keys;
+		 key++)
+	{
+		s->head_lanes[key->lane] = chunk->lanes[key->lane];
+		/* So few rows are not worth a table of the dictionary's codes. */
+		s->head_lanes[key->lane].n_entries = 0;
+	}
+	for (; block < bf_tape_length(tape); block++, firsts.n_selected++)
+		bf_validity_set(firsts.rows,
+						(int32_t) (bf_tape_block(tape, block)->first - (tape->n_rows - chunk->n)),
+						true);
+	BF_TRY(bf_columns_append(heads, s->writer, &firsts, err));
+	s->heads_bytes += bf_columns_bytes(heads) - before;
+	s->how.keeps_heads = s->heads_bytes <= s->how.bytes_max / HEADS_PART;
+	return BF_OK;
+}
+
 /* Writes the rows of a merge, or without one those in memory. */
 static BfStatus
 write_run(BfSorter *s, BfMerge *merge, BfTape *tape, BfRun *out, BfError *err)
 {
+	BfColumns *heads = NULL;
+
 	*out = (BfRun){tape, .first = bf_tape_length(tape)};
+	if (s->how.keeps_heads)
+		BF_TRY(bf_columns_new(s->of_runs, s->how.shape, &heads, err));
 	for (;;)
 	{
+		const int64_t block = bf_tape_length(tape);
 		const BfChunk *chunk;
 
 		BF_TRY(merge != NULL ? bf_merge_next(merge, &chunk, err) : next_in_memory(s, &chunk, err));
 		if (chunk == NULL)
 			break;
 		BF_TRY(bf_tape_write(tape, chunk, err));
+		if (heads != NULL && s->how.keeps_heads)
+			BF_TRY(add_heads(s, chunk, tape, block, heads, err));
 	}
 	out->end = bf_tape_length(tape);
+	out->heads = s->how.keeps_heads ? heads : NULL;
 	return bf_tape_flush(tape, err);
+}
+
+static BfMerging
+merging_of(const BfSorter *s, const BfRun *runs, int32_t n)
+{
+	return (BfMerging){s->how.order, s->how.shape, runs, .n_runs = n};
 }
 
 static BfStatus
@@ -176,37 +223,49 @@ spill_rows(BfSorter *s, BfError *err)
 static BfStatus
 merge_to_run(BfSorter *s, const BfRun *runs, int32_t n, BfRun *out, BfError *err)
 {
+	const BfMerging how = merging_of(s, runs, n);
 	BfArenaMark mark;
 	BfMerge *merge;
 	BfTape *tape;
 
 	BF_TRY(new_tape(s, &tape, err));
 	mark = bf_arena_mark(s->arena);
-	BF_TRY(bf_merge_new(s->arena, s->how.order, s->how.shape, runs, n, &merge, err));
+	BF_TRY(bf_merge_new(s->arena, &how, &merge, err));
 	BF_TRY(write_run(s, merge, tape, out, err));
 	bf_arena_rewind(s->arena, mark);
 	return BF_OK;
 }
 
-/* Neighbours are merged, until one merge can take all that are left. */
-static BfStatus
-begin_merge(BfSorter *s, BfError *err)
+/* How many runs one merge can take. */
+static int32_t
+fan_in_of(const BfSorter *s, const BfRun *run)
 {
-	BfRun *runs = (BfRun *) (void *) s->runs->data;
 	const size_t block_bytes =
-		bf_tape_block(runs->tape, runs->first)->place.bytes +
+		bf_tape_block(run->tape, run->first)->place.bytes +
 		((size_t) s->how.shape.n_lanes + 1) * RUN_BLOCK_ROWS * BLOCK_BYTES_PER_VALUE / 2;
-	const size_t fit = s->how.bytes_max / block_bytes;
-	const int32_t fan_in = fit < FAN_IN_MIN	  ? FAN_IN_MIN
-						   : fit > FAN_IN_MAX ? FAN_IN_MAX
-											  : (int32_t) fit;
-	int32_t n = (int32_t) (s->runs->len / sizeof *runs);
 
+	return (int32_t) BF_MIN(BF_MAX(s->how.bytes_max / block_bytes, FAN_IN_MIN), FAN_IN_MAX);
+}
+
+/* Neighbours are merged, until few enough are left. */
+BfStatus
+bf_sorter_make_runs(BfSorter *s, int32_t n_sorters, BfMerging *out, BfError *err)
+{
+	BfRun *runs;
+	int32_t fan_in;
+	int32_t n_max;
+	int32_t n;
+
+	BF_TRY(spill_rows(s, err));
 	bf_columns_clear(s->rows, true);
 	bf_orderer_release(s->orderer);
-	for (int32_t at = 0; n > fan_in; at++)
+	runs = (BfRun *) (void *) s->runs->data;
+	n = (int32_t) (s->runs->len / sizeof *runs);
+	fan_in = n > 0 ? fan_in_of(s, runs) : FAN_IN_MIN;
+	n_max = BF_MAX(fan_in / n_sorters, 1);
+	for (int32_t at = 0; n > n_max; at++)
 	{
-		const int32_t taken = n - fan_in + 1 < fan_in ? n - fan_in + 1 : fan_in;
+		const int32_t taken = BF_MIN(n - n_max + 1, fan_in);
 		BfRun merged;
 
 		at = at + taken <= n ? at : 0;
@@ -215,7 +274,9 @@ begin_merge(BfSorter *s, BfError *err)
 		memmove(runs + at + 1, runs + at + taken, (size_t) (n - at - taken) * sizeof *runs);
 		n -= taken - 1;
 	}
-	return bf_merge_new(s->of_runs, s->how.order, s->how.shape, runs, n, &s->merge, err);
+	s->runs->len = (size_t) n * sizeof *runs;
+	*out = merging_of(s, runs, n);
+	return BF_OK;
 }
 
 /* The best rows ------------------------------------------------------------------------------- */
@@ -365,8 +426,10 @@ bf_sorter_next(BfSorter *s, const BfChunk **out, BfError *err)
 		BF_TRY(sort_rows(s, err));
 	else if (!s->finished)
 	{
-		BF_TRY(spill_rows(s, err));
-		BF_TRY(begin_merge(s, err));
+		BfMerging all;
+
+		BF_TRY(bf_sorter_make_runs(s, 1, &all, err));
+		BF_TRY(bf_merge_new(s->of_runs, &all, &s->merge, err));
 	}
 	s->finished = true;
 	return s->merge != NULL ? bf_merge_next(s->merge, out, err) : next_in_memory(s, out, err);

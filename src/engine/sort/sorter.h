@@ -18,8 +18,9 @@ typedef struct BfSorting
 	BfSpool *spool;
 	_Atomic int64_t *spilled;
 	size_t bytes_max;
-	int64_t limit;	/* number of leading rows that must be output; INT64_MAX for all */
-	bool with_ties; /* true to also output the rows that tie with the last row within the limit */
+	int64_t limit;	  /* number of leading rows that must be output; INT64_MAX for all */
+	bool with_ties;	  /* true to also output the rows that tie with the last row within the limit */
+	bool keeps_heads; /* true if runs get `heads`, as long as those are small */
 } BfSorting;
 
 typedef struct BfSorter BfSorter;
@@ -29,6 +30,13 @@ bf_sorter_new(BfArena *a, const BfSorting *how, BfSorter **out, BfError *err) BF
 extern BfStatus bf_sorter_add(BfSorter *s, const BfChunk *chunk, BfError *err) BF_MUST_CHECK;
 /* Takes over the rows and the memory budget of another sorter, which must not be freed. */
 extern BfStatus bf_sorter_absorb(BfSorter *s, BfSorter *from, BfError *err) BF_MUST_CHECK;
+/*
+ * Makes runs of all rows, so few that one merge can take those of `n_sorters` such sorters. Sets
+ * *out to the merge of its own runs. The sorter then takes and gives no rows.
+ */
+extern BfStatus
+bf_sorter_make_runs(BfSorter *s, int32_t n_sorters, BfMerging *out, BfError *err) BF_MUST_CHECK;
+
 /*
  * Returns the next chunk of sorted rows, or NULL at the end. All rows must have been added. If a
  * collation needs the main thread, only that thread may call this.
