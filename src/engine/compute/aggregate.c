@@ -226,7 +226,20 @@ bfi_aggregate_fold(const BfiFold *f, const uint32_t *ids, int32_t n, BfError *er
 	return BF_OK;
 }
 
-/* Integers into the only group, without going through memory. false: it can't be done so. */
+/* A sum of floats into the only group. Returns false, and changes nothing, unless it is finite. */
+static bool
+sum_in_register(const BfiFold *f, int32_t n)
+{
+	const double *x = f->values->data.floats;
+	double sum = BFI_RESULTS(f)->f;
+
+	BF_EACH_ROW(f->rows, n, sum += x[i]);
+	if (isfinite(sum))
+		BFI_RESULTS(f)->f = sum;
+	return isfinite(sum);
+}
+
+/* Values into the only group, without going through memory. false: it can't be done so. */
 static bool
 fold_in_registers(const BfiFold *f, int32_t n)
 {
@@ -236,6 +249,8 @@ fold_in_registers(const BfiFold *f, int32_t n)
 	int64_t low;
 	int64_t high;
 
+	if (f->floats)
+		return f->kind == BF_FOLD_SUM && sum_in_register(f, n);
 	if (f->kind == BF_FOLD_SUM)
 	{
 		bf_i128 sum = r->i;
@@ -383,12 +398,10 @@ fold_all(BfAggregate *g, const uint64_t *rows, int32_t n, BfError *err)
 		}
 		if (bfi_fold_spreads(f) || bfi_fold_keeps_nulls(f))
 			continue;
-		if (f->floats)
-			BF_TRY(fold_floats(f, g->ids, n, err));
-		else if (grouped && all && sums_ints(f) && n_sums < SUMS_AT_ONCE)
+		if (!f->floats && grouped && all && sums_ints(f) && n_sums < SUMS_AT_ONCE)
 			sums[n_sums++] = f;
 		else if (f->kind != BF_FOLD_COUNT && (grouped || !fold_in_registers(f, n)))
-			fold_ints(f, g->ids, n);
+			BF_TRY(bfi_aggregate_fold(f, g->ids, n, err));
 	}
 	BF_TRY(bfi_aggregate_pick(g, rows, n, err));
 	if (g->what.n_folds > 0)

@@ -142,6 +142,66 @@ add_single(const BfiFold *f, uint32_t group, double before, BfVarianceState more
 	return fits;
 }
 
+/* The step of add_single for one row. The result is not finite if the group was empty. */
+static inline BfVarianceState
+with_value(BfVarianceState s, double x)
+{
+	const double gap = bf_float_multiply_add(x, s.n + 1, -(s.sum + x));
+
+	return (BfVarianceState){s.n + 1, s.sum + x, s.deviations + gap * gap / ((s.n + 1) * s.n)};
+}
+
+/* The only group stays in registers. Returns false, and changes nothing, unless all is finite. */
+static bool
+add_to_only_group(const BfAggregate *g, const BfiFold *f, int32_t n)
+{
+	const double *x = f->values->data.floats;
+	BfVarianceState s =
+		spread_of_group(f, 0, (double) (*BFI_COUNTS(g->counts) - *BFI_COUNTS(f->missed)));
+
+	BF_EACH_ROW(f->rows, n, s = with_value(s, x[i]));
+	if (!isfinite(s.sum + s.deviations))
+		return false;
+	store_spread(f, 0, s);
+	return true;
+}
+
+static bool
+add_single_rows(const BfAggregate *g, const BfiFold *f, int32_t n)
+{
+	const int64_t *counts = BFI_COUNTS(g->counts);
+	int64_t *missed = BFI_COUNTS(f->missed);
+	BfiWord *sums = BFI_RESULTS(f);
+	double *deviations = (double *) (void *) f->extras->data;
+	const double *x = f->values->data.floats;
+	const uint32_t *ids = g->ids;
+	uint16_t list[BF_BATCH_ROWS];
+	int32_t n_listed;
+	bool fits = true;
+
+	if (g->what.n_keys == 0 && add_to_only_group(g, f, n))
+		return true;
+	n_listed = bf_bits_list(f->rows, n, list);
+	for (int32_t i = 0; i < n_listed; i++)
+	{
+		const uint32_t group = ids[list[i]];
+		const double before = (double) (counts[group] - missed[group]--);
+		const BfVarianceState s =
+			with_value((BfVarianceState){before, sums[group].f, deviations[group]}, x[list[i]]);
+
+		if (BF_UNLIKELY(!isfinite(s.sum + s.deviations)))
+		{
+			fits &= add_single(f, group, before, (BfVarianceState){1, x[list[i]], 0});
+			continue;
+		}
+		sums[group].f = s.sum;
+		deviations[group] = s.deviations;
+	}
+	for (int32_t i = 0; i < n_listed; i++)
+		missed[ids[list[i]]]++;
+	return fits;
+}
+
 /* A group has `counts - missed` values. `counts` lacks this batch, so each value lowers `missed`,
  * which is restored at the end. The first of three paired accumulators does the work of all. */
 BfStatus
@@ -156,8 +216,10 @@ bfi_aggregate_fold_spread(BfAggregate *g, BfiFold *f, const BfStates *states, in
 	if ((g->what.folds[f - g->folds].flags & BF_FOLD_FOLLOWS) != 0)
 		return BF_OK;
 	BF_TRY(bf_buffer_grow(f->missed, g->counts->len, err));
-	if (f->kind == BF_FOLD_PAIRED && states == NULL)
-		return add_paired_rows(g, f, n) ? BF_OK : bf_float_overflow(err);
+	if (states == NULL)
+		return (f->kind == BF_FOLD_PAIRED ? add_paired_rows : add_single_rows)(g, f, n)
+				   ? BF_OK
+				   : bf_float_overflow(err);
 	missed = BFI_COUNTS(f->missed);
 	for (int32_t w = 0; w < bf_lane_words(n); w++)
 		for (uint64_t left = f->rows[w]; left != 0; left &= left - 1)

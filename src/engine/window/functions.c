@@ -5,6 +5,8 @@
 
 #include "engine/window/internal.h"
 
+#include "base/minmax.h"
+
 /* The server's own limit of a value. */
 #define RESULT_BYTES_MAX (((size_t) 1 << 30) - 8)
 
@@ -38,14 +40,27 @@ bfi_function_rewind(BfiFunction *f)
 
 /* Ranks --------------------------------------------------------------------------------------- */
 
-/* The first buckets have one row more than the others. */
-static inline int64_t
-bucket_of(int64_t row, int64_t n_rows, int64_t n_buckets)
+/* The first buckets have one row more than the others. Divisions are slow, so they are made once
+ * for each bucket. */
+static void
+compute_buckets(BfiFunction *f)
 {
-	const int64_t size = n_rows / n_buckets;
-	const int64_t n_larger = n_rows % n_buckets;
+	const BfiFrames *w = f->frames;
+	int64_t *buckets = f->rooms->data;
 
-	return 1 + (row < n_larger * (size + 1) ? row / (size + 1) : (row - n_larger) / size);
+	for (int32_t i = 0; i < w->n;)
+	{
+		const int64_t first = w->partitions.first[i];
+		const int64_t row = w->first + i - first;
+		const int64_t size = (w->partitions.end[i] - first) / f->call->number;
+		const int64_t n_larger = (w->partitions.end[i] - first) % f->call->number;
+		const int64_t bucket =
+			1 + (row < n_larger * (size + 1) ? row / (size + 1) : (row - n_larger) / size);
+		const int64_t end = first + bucket * size + BF_MIN(bucket, n_larger);
+
+		for (; i < w->n && w->first + i < end; i++)
+			buckets[i] = bucket;
+	}
 }
 
 static void
@@ -74,7 +89,6 @@ compute_ranks(BfiFunction *f)
 			case BF_CALL_CUME_DIST:
 				floats[i] = (double) (w->peers.end[i] - first) / (double) n;
 				break;
-			case BF_CALL_NTILE: ints[i] = bucket_of(row - first, n, f->call->number); break;
 			default: ints[i] = 1; bf_validity_set(f->rooms->valid, i, row == w->peers.first[i]);
 		}
 	}
@@ -246,6 +260,8 @@ bfi_function_compute(BfiFunction *f, BfLane *out, BfError *err)
 		find_rows(f, rows);
 	else if (kind >= BF_CALL_CONCAT)
 		BF_TRY(compute_lists(f, err));
+	else if (kind == BF_CALL_NTILE)
+		compute_buckets(f);
 	else
 		compute_ranks(f);
 	for (int32_t i = 0; i < f->n_results; i++)

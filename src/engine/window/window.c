@@ -166,13 +166,8 @@ next_task(BfOperator *op, BfTaskHints demand, BfTask *task, BfError *err)
 static BfStatus
 prepare_tasks(const Window *w, State *s, BfError *err)
 {
-	const BfSorting how = {w->how.order,
-						   w->op.inputs[0]->shape,
-						   w->shape.spool,
-						   w->shape.spilled,
-						   w->worker_bytes,
-						   INT64_MAX,
-						   false};
+	const BfSorting how = {w->how.order,	 w->op.inputs[0]->shape, w->shape.spool,
+						   w->shape.spilled, w->worker_bytes,		 .limit = INT64_MAX};
 
 	BF_TRY(bf_parts_reader_new(s->state.arena, &w->shape, &s->reader, err));
 	BF_TRY(bf_sorter_new(s->state.arena, &how, &s->sorter, err));

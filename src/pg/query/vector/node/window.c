@@ -267,6 +267,32 @@ with_values(Node *node, Values *v)
 	return expression_tree_mutator(node, with_values, v);
 }
 
+/* Rows that tie stay in the order of a window below. That happens by itself if each partition lies
+ * within one of that window's, since one thread passes all of its rows on. */
+static bool
+must_keep_ties(const WindowAgg *w)
+{
+	const BifangSubstitute *s = bifang_substitute_of(w->plan.lefttree);
+	const WindowAgg *below;
+	Bitmapset *keys = NULL;
+
+	if (s == NULL || s->kind != &bifang_window_kind)
+		return false;
+	below = bifang_replaced_node(s);
+	for (int i = 0; i < w->partNumCols; i++)
+	{
+		const Expr *e =
+			list_nth_node(TargetEntry, below->plan.targetlist, w->partColIdx[i] - 1)->expr;
+
+		if (IsA(e, Var))
+			keys = bms_add_member(keys, ((const Var *) e)->varattno);
+	}
+	for (int i = 0; i < below->partNumCols; i++)
+		if (!bms_is_member(below->partColIdx[i], keys))
+			return true;
+	return s->presorted;
+}
+
 static BifangFragment *
 build(BifangNode *n, Bitmapset *columns)
 {
@@ -289,8 +315,7 @@ build(BifangNode *n, Bitmapset *columns)
 	}
 	(void) set_frame(node, &w.how);
 	w.how.sorted = n->substitute->presorted;
-	w.how.stable = bifang_substitute_of(node->plan.lefttree) != NULL &&
-				   bifang_substitute_of(node->plan.lefttree)->kind == &bifang_window_kind;
+	w.how.stable = must_keep_ties(node);
 	w.how.first_rows = first_rows_of(bounds, w.calls);
 	w.how.bytes_expected = bifang_bytes_of(node->plan.lefttree);
 	f = bifang_input(n, 0,
