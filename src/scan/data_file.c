@@ -3,6 +3,7 @@
  */
 #include "scan/data_file.h"
 
+#include "base/minmax.h"
 #include "read/format/formats.h"
 
 /* Rows that are nearer to each other are read as one range. */
@@ -87,20 +88,52 @@ bf_scan_prefetch_file(BfArena *a, const BfFileFormat *format, const BfFileAccess
 	return BF_OK;
 }
 
-void
-bf_scan_choose_row_groups(const BfScanUnit *u, int32_t n_groups, bool tapers, bool last_first,
-						  BfFileRead *read, BfRowFilter *once)
+/* The row groups of a task, and its slice of them. */
+typedef struct Share
 {
-	int64_t groups = u->n_groups > 0 ? u->n_groups : n_groups;
+	int32_t first;
+	int32_t end;
+	int32_t slices;
+} Share;
 
-	read->first_group = bf_scan_piece_start(u, groups, u->piece, tapers);
-	read->end_group = bf_scan_piece_start(u, groups, u->piece + 1, tapers);
+static Share
+share_of(const BfScanUnit *u, BfFileCut cut)
+{
+	const int32_t groups = u->n_groups > 0 ? u->n_groups : cut.n_groups;
+	const int32_t slices = groups > 0 ? BF_MIN(cut.slices_max, u->pieces / groups) : 0;
+
+	if (slices < 2)
+		return (Share){bf_scan_piece_start(u, groups, u->piece, cut.tapers),
+					   bf_scan_piece_start(u, groups, u->piece + 1, cut.tapers), 0};
+	return (Share){u->first_group + BF_MIN(u->piece / slices, groups),
+				   u->first_group + BF_MIN(u->piece / slices + 1, groups), slices};
+}
+
+bool
+bf_scan_piece_is_empty(const BfScanUnit *u, BfFileCut cut)
+{
+	const Share own = share_of(u, cut);
+
+	return own.first == own.end;
+}
+
+void
+bf_scan_choose_row_groups(const BfScanUnit *u, BfFileCut cut, BfFileRead *read, BfRowFilter *once)
+{
+	const int64_t groups = u->n_groups > 0 ? u->n_groups : cut.n_groups;
+	const Share own = share_of(u, cut);
+
+	BF_ASSERT(own.slices == 0 || (read->kept == NULL && once->bound == NULL && !once->extremes));
+	read->first_group = own.first;
+	read->end_group = own.end;
+	once->slices = own.slices;
+	once->slice = own.slices > 0 ? u->piece % own.slices : 0;
 	/* The best row groups are often neighbours, and would all be one thread's. */
 	if (u->pieces > 1 && once->bound != NULL)
 	{
 		BF_ASSERT(read->kept == NULL && u->n_groups == 0);
 		once->shares = u->pieces;
-		once->share = last_first ? u->pieces - 1 - u->piece : u->piece;
+		once->share = cut.last_first ? u->pieces - 1 - u->piece : u->piece;
 		read->first_group = 0;
 		read->end_group = (int32_t) groups;
 	}

@@ -32,13 +32,27 @@ extern BfStatus bf_scan_data_file_filtered(BfArena *a, const BfIceTable *t, cons
 /* Computes the row ranges to request from a reader to get `rows`. The ranges include small gaps. */
 extern BfStatus
 bf_scan_ranges_around(BfArena *a, const BfRows *rows, BfRangeSet *out, BfError *err) BF_MUST_CHECK;
+
+/* How the pieces of a file share its row groups. */
+typedef struct BfFileCut
+{
+	int32_t n_groups;
+	bool tapers;
+	bool last_first;
+	/* Into how many slices a row group may be cut, if there are pieces enough; 0: none. */
+	int32_t slices_max;
+} BfFileCut;
+
+/* True if a task would read no row group. That cannot happen under a bound. */
+extern bool bf_scan_piece_is_empty(const BfScanUnit *u, BfFileCut cut);
+
 /*
- * Sets the row groups that a task reads of a file with n_groups of them. `once` is the filter of a
+ * Sets the row groups that a task reads of a file. `once` is the filter of a
  * reader without the rescan cache, and becomes the read's filter if the read does not use that
  * cache.
  */
-extern void bf_scan_choose_row_groups(const BfScanUnit *u, int32_t n_groups, bool tapers,
-									  bool last_first, BfFileRead *read, BfRowFilter *once);
+extern void
+bf_scan_choose_row_groups(const BfScanUnit *u, BfFileCut cut, BfFileRead *read, BfRowFilter *once);
 
 /*
  * Starts to fetch the bytes that opening a remote file will read, for as long as `a` lives. For a

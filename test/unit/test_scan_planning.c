@@ -137,11 +137,32 @@ TEST(scan_splits_with_a_bound_share_all_row_groups)
 	BfRowFilter once = {0};
 	BfFileRead read = {0};
 
-	bf_scan_choose_row_groups(&task, 16, false, true, &read, &once);
+	bf_scan_choose_row_groups(&task, (BfFileCut){16, .last_first = true}, &read, &once);
 	EXPECT(read.first_group == 4 && read.end_group == 8 && read.filter == &once);
 	once.bound = &(BfRowBound){0};
-	bf_scan_choose_row_groups(&task, 16, false, true, &read, &once);
+	bf_scan_choose_row_groups(&task, (BfFileCut){16, .last_first = true}, &read, &once);
 	EXPECT(read.first_group == 0 && read.end_group == 16 && once.shares == 4 && once.share == 2);
+}
+
+TEST(scan_splits_slice_few_row_groups)
+{
+	const BfFileCut cut = {2, .slices_max = 3};
+	int32_t seen[2][3] = {0};
+
+	for (int32_t piece = 0; piece < 8; piece++)
+	{
+		const BfScanUnit task = {.piece = piece, .pieces = 8};
+		BfRowFilter once = {0};
+		BfFileRead read = {0};
+
+		EXPECT(bf_scan_piece_is_empty(&task, cut) == (piece >= 6));
+		bf_scan_choose_row_groups(&task, cut, &read, &once);
+		if (piece < 6)
+			seen[read.first_group][once.slice] +=
+				once.slices == 3 && read.end_group == read.first_group + 1;
+	}
+	for (int32_t i = 0; i < 6; i++)
+		EXPECT_EQ(seen[i / 3][i % 3], 1);
 }
 
 TEST(scan_cost_counts_the_leader)

@@ -67,6 +67,10 @@ typedef struct BfRowFilter
 	 * turns in that order, so that all have some of the best. 0: it is alone. */
 	int32_t shares;
 	int32_t share;
+	/* Each row group is cut into so many slices of equal length, of which a reader of Parquet reads
+	 * number `slice`. 0: it reads whole row groups. */
+	int32_t slices;
+	int32_t slice;
 	/* So many of the best are wanted, of integers of some kind, and no condition but the bound's
 	 * takes any out: the reader may make that stricter by what the footer says. 0: it may not. */
 	int32_t n_best;

@@ -113,6 +113,8 @@ typedef struct BfiParquetReader
 	BfParquetCounters no_counters;
 	int32_t rg_next;
 	int32_t rg_step;
+	int32_t slices; /* as in BfRowFilter, like the next */
+	int32_t slice;
 	int32_t rg_end;
 	BfiRankedGroup *order; /* by turn, as rg_next counts; NULL: that of the file */
 	BfBatch *extremes;	   /* NULL: rows are wanted */

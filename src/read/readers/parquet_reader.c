@@ -174,6 +174,22 @@ choose_rows(BfiParquetReader *r, bool *any, BfError *err)
 	return BF_OK;
 }
 
+/* Leaves the current row group only the rows of the reader's slice. */
+static BfStatus
+keep_slice(BfiParquetReader *r, bool *any, BfError *err)
+{
+	const int64_t n = bf_parquet_row_group_rows(r->file, r->group.number);
+	BfRange own = {(int64_t) ((bf_i128) n * r->slice / r->slices),
+				   (int64_t) ((bf_i128) n * (r->slice + 1) / r->slices) - 1};
+	const BfRangeSet slice = {own.first <= own.last, &own};
+	const BfRangeSet before = r->group.all_rows ? slice : r->group.rows;
+
+	BF_TRY(bf_rangeset_intersect(r->group.arena, &before, &slice, &r->group.rows, err));
+	r->group.all_rows = false;
+	*any = r->group.rows.n > 0;
+	return BF_OK;
+}
+
 /* Opens the next row group, unless it can't have a row that is wanted, or *out stands for it. */
 static BfStatus
 next_row_group(BfiParquetReader *r, const BfBatch **out, BfError *err)
@@ -197,6 +213,8 @@ next_row_group(BfiParquetReader *r, const BfBatch **out, BfError *err)
 		BF_TRY(choose_rows(r, &may, err));
 	else if (r->pred.tree != NULL)
 		BF_TRY(bfi_parquet_prune(r, &may, err));
+	if (may && r->slices > 0)
+		BF_TRY(keep_slice(r, &may, err));
 	if (!may)
 		return BF_OK;
 	if (r->extremes != NULL && bfi_parquet_extremes(r))
@@ -216,6 +234,17 @@ next_row_group(BfiParquetReader *r, const BfBatch **out, BfError *err)
 		r->counters->row_groups_read--;
 	r->group.open = may;
 	return BF_OK;
+}
+
+/* The reader of the first slice counts the row group, and what pruning has done to it. */
+static BfStatus
+next_row_group_uncounted(BfiParquetReader *r, const BfBatch **out, BfError *err)
+{
+	const BfParquetCounters before = *r->counters;
+	const BfStatus status = next_row_group(r, out, err);
+
+	*r->counters = before;
+	return status;
 }
 
 static void
@@ -274,7 +303,7 @@ next_batch(BfiParquetReader *r, const BfBatch **out, BfError *err)
 		r->group.open = r->group.in_range = false;
 		if (r->rg_next >= r->rg_end)
 			return BF_OK;
-		BF_TRY(next_row_group(r, out, err));
+		BF_TRY(r->slice > 0 ? next_row_group_uncounted(r, out, err) : next_row_group(r, out, err));
 	}
 }
 
@@ -371,6 +400,8 @@ bf_exec_parquet_reader_filtered(BfArena *a, BfParquetFile *file, const BfProject
 	r->pred.tree = joined.pred;
 	r->pred.prune = joined.prune;
 	r->pred.only = joined.rows;
+	r->slices = joined.slices;
+	r->slice = joined.slice;
 	BF_TRY(bf_filter_new(a, &columns, &joined, &r->filter, err));
 	r->n_outputs = projection->n_fields;
 	BF_TRY(bf_arena_child(a, "Parquet row group", RG_BYTES_MAX, &r->group.arena, err));

@@ -14,6 +14,7 @@
 #include "pg/scan/read/scan.h"
 #include "pg/scan/read/state.h"
 #include "pg/scan/read/vectors.h"
+#include "scan/data_file.h"
 
 /* scan_columns.c */
 extern void bifang_scan_init_column(BifangScan *s, BifangColumn *c, Form_pg_attribute att);
@@ -126,5 +127,9 @@ extern void bifang_splits_enter(BifangSplits *p, BifangSplit *split);
 extern void bifang_splits_close(BifangSplits *p, BifangSplit *split);
 /* Closes the open splits and frees the list. No thread may be reading a split. */
 extern void bifang_splits_free(BifangSplits *p);
+
+/* How the tasks of a scan share the row groups of an open file. */
+extern BfFileCut
+bifang_scan_file_cut(const BifangScan *s, const BfScanUnit *u, const BfOpenFile *file);
 
 #endif

@@ -89,7 +89,9 @@ typedef struct BifangScanUse
 	bool explains;	  /* EXPLAIN ANALYZE will show it */
 	bool by_place;	  /* it reads rows whose places it knows */
 	bool tapers;	  /* the pieces of a file are to get smaller and smaller */
-	double pruned;	  /* the part of the rows of files that the planner expects not to be read */
+	/* Larger row groups are cut into slices, so that all workers get some; 0: none is. */
+	int64 slice_rows;
+	double pruned; /* the part of the rows of files that the planner expects not to be read */
 	/* Called once the worklist is pinned, to leave rows out (BifangFileCalls.hide); may be NULL. */
 	void (*hides)(void *arg, BifangWorklist *w);
 	void *hides_arg;

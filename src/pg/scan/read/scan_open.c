@@ -198,6 +198,19 @@ note_member_places(BifangScan *s, BfArena *a, const BfOpenFile *file, const BfPr
 	}
 }
 
+/* Each slice reads and decompresses the pages at its edges, so a store's files are not sliced. */
+BfFileCut
+bifang_scan_file_cut(const BifangScan *s, const BfScanUnit *u, const BfOpenFile *file)
+{
+	BfFileCut cut = {file->n_groups, s->use.tapers, s->pred.bound.last_first};
+
+	if (s->use.slice_rows > 0 && file->n_groups > 0 && !s->use.extremes &&
+		s->pred.bound.attnum == 0 && !s->again && !bf_is_uri(file->access.ref.uri))
+		cut.slices_max =
+			(int32) Min(file->format->row_groups->rows(file, 0) / s->use.slice_rows, u->pieces);
+	return cut;
+}
+
 void
 bifang_scan_read_file(BifangScan *s, BfArena *a, const BfScanUnit *u, const BfOpenFile *file,
 					  BfFileRead read)
@@ -214,8 +227,7 @@ bifang_scan_read_file(BifangScan *s, BfArena *a, const BfScanUnit *u, const BfOp
 	if (file->format->row_groups != NULL)
 	{
 		ask_footer(s, read.projection, &once);
-		bf_scan_choose_row_groups(u, file->n_groups, s->use.tapers, s->pred.bound.last_first, &read,
-								  &once);
+		bf_scan_choose_row_groups(u, bifang_scan_file_cut(s, u, file), &read, &once);
 		if (s->use.explains)
 			note_member_places(s, a, file, read.projection);
 		read.shared_pages = bifang_stash(BIFANG_STASH_PAGES);

@@ -84,6 +84,20 @@ add_split(BifangSplits *p)
 	return split;
 }
 
+/* A file may have fewer row groups than pieces, which shows only once the file is open. */
+static void
+skip_empty_pieces(BifangSplits *p, const BfScanUnit *u, const BfOpenFile *file)
+{
+	const BifangScan *s = p->scan;
+
+	if (file == NULL || s->use.slice_rows == 0 || s->pred.bound.attnum != 0 || s->prefetch != NULL)
+		return;
+	for (; u->piece + 1 < u->pieces &&
+		   bf_scan_piece_is_empty(u + 1, bifang_scan_file_cut(s, u + 1, file));
+		 u++)
+		p->n_opened++;
+}
+
 BifangSplit *
 bifang_splits_open(BifangSplits *p, int64 thread_rows)
 {
@@ -112,6 +126,7 @@ bifang_splits_open(BifangSplits *p, int64 thread_rows)
 	s->open = entered;
 	if (may_change)
 		check_same_file(p, u);
+	skip_empty_pieces(p, u, split->open.file);
 	return split;
 }
 

@@ -13,6 +13,8 @@
 #define SPLITS_PER_WORKER 4
 /* A table of less than this part of bifang.thread_rows_min is not cut. */
 #define SMALL_TABLE_PART 4
+/* A slice of a row group has at least this part of bifang.thread_rows_min. */
+#define SLICE_PART 12
 /* If chunks wait in queues, a split has about so many rows. */
 #define ORDERED_SPLIT_ROWS 100000
 #define ORDERED_SPLITS_MAX 4096
@@ -142,7 +144,7 @@ stop(BfScanSupply *core)
 
 /* Splits -------------------------------------------------------------------------------------- */
 
-/* Small tables, such as partitions, get threads once the query has read enough. With a bound, each
+/* Small tables, such as partitions, get threads if the query reads enough. With a bound, each
  * worker has a share of every file's best row groups. */
 static void
 cut_splits(Supply *s, BfTaskHints demand)
@@ -153,12 +155,17 @@ cut_splits(Supply *s, BfTaskHints demand)
 					: demand.ordered
 						? (int32) Min(rows / ORDERED_SPLIT_ROWS + 1, ORDERED_SPLITS_MAX)
 						: n_workers * SPLITS_PER_WORKER;
+	const bool is_small = rows * SMALL_TABLE_PART < bifang_thread_rows_min;
 
 	s->spec.group->rows += rows;
-	s->has_threads = n_workers > 1 && rows > 0 && s->spec.group->rows >= bifang_thread_rows_min;
+	s->has_threads = n_workers > 1 && rows > 0 &&
+					 Max(s->spec.group->rows, is_small ? 0 : s->spec.group->rows_expected) >=
+						 bifang_thread_rows_min;
 	s->scan->use.tapers = !demand.ordered;
-	s->splits = bifang_splits_new(
-		s->scan, s->has_threads && rows * SMALL_TABLE_PART >= bifang_thread_rows_min ? n : 0);
+	s->scan->use.slice_rows =
+		s->has_threads ? (int64) Max(rows / n_workers, Max(bifang_thread_rows_min / SLICE_PART, 1))
+					   : 0;
+	s->splits = bifang_splits_new(s->scan, s->has_threads && !is_small ? n : 0);
 }
 
 static void

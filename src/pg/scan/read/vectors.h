@@ -63,8 +63,9 @@ typedef struct BifangTaskChoice
 /* State shared by all scans of one execution of a statement. */
 typedef struct BifangScanGroup
 {
-	double rows; /* total rows of the scans that have started and could use threads */
-	bool failed; /* the query's memory is being freed, so no scan may be touched */
+	double rows;		  /* total rows of the scans that have started and could use threads */
+	double rows_expected; /* total rows that the planner expects of all scans */
+	bool failed;		  /* the query's memory is being freed, so no scan may be touched */
 } BifangScanGroup;
 
 /* Configures how a scan feeds the vector engine. All pointers are borrowed. */

@@ -53,6 +53,7 @@ top_of(const ForeignScan *plan)
 static BfScanSupply *
 new_supply(const BifangFragment *f, PlanState *ps, const List *columns, BifangCachedScan *cache)
 {
+	f->engine->scans.rows_expected += ps->plan->plan_rows;
 	return bifang_scan_supply(bifang_scan_of(ps),
 							  &(BifangSupplySpec){.engine = f->engine->core,
 												  .cxt = f->engine->cxt,
