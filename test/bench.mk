@@ -16,7 +16,7 @@ bench-store: stage ## Round trips, bytes, times and memory on a store with laten
 	@test/bench/store.sh $(PARTS)
 
 BENCH_KAFKA = test/interop/kafka_cluster.sh test/bench/kafka_cluster.pl
-BENCH_WAYS = ASKED=1 bash -o pipefail -c "test/bench/bi.sh $(ARGS) | tee build/bench/bi_ways.txt"
+BENCH_WAYS = BI=ways bash -o pipefail -c "test/bench/bi.sh $(ARGS) | tee build/bench/bi_ways.txt"
 
 .PHONY: bench
 bench: stage parquet-write ## Scans of Parquet, of all logs, TPC-H, against peers and heap tables; writing
@@ -41,11 +41,15 @@ bench-bi: stage ## Web analytics, TPC-H, TPC-DS and analysts' queries beside Duc
 
 .PHONY: bench-bi-growth
 bench-bi-growth: stage ## Time and memory of the same queries on ten times the rows; fails above 1.2 times DuckDB's growth
-	@mkdir -p build/bench; GROWTH=1 bash -o pipefail -c "test/bench/bi.sh $(ARGS) | tee build/bench/bi_growth.txt"
+	@mkdir -p build/bench; BI=growth bash -o pipefail -c "test/bench/bi.sh $(ARGS) | tee build/bench/bi_growth.txt"
 
 .PHONY: bench-bi-ways
 bench-bi-ways: stage ## Cursors, prepared statements and sorted views; fails above 1.2 times the typed queries' time (ARGS=--help)
 	@mkdir -p build/bench; $(BENCH_WAYS)
+
+.PHONY: bench-cores
+bench-cores: stage ## Queries, loads and compaction beside DuckDB on 16 cores, which are simulated if need be (ARGS=--help)
+	@mkdir -p build/bench; BI=cores bash -o pipefail -c "test/bench/bi.sh $(ARGS) | tee build/bench/bi_cores.txt"
 
 .PHONY: bench-load
 bench-load: stage ## A direct load beside DuckDB's COPY, and its WAL (ROWS=5000000)

@@ -3,9 +3,10 @@
 # The arguments go to bi.py (see --help), which makes the files and tables that the chosen queries need:
 #   KEEP=1 test/bench/bi.sh --only tpcds:4,11 --settings stock --runs 3 --timeout 5
 #
-#   KEEP=1   leaves the server running, and uses it and its tables again the next time
-#   GROWTH=1 runs bi_growth.py instead, on ten times the rows, which need 15 GB of disk and 16 GB of memory to make
-#   ASKED=1  runs bi_ways.py instead, which compares cursors, prepared statements and sorted views with typed queries
+#   KEEP=1    leaves the server running, and uses it and its tables again the next time
+#   BI=growth runs bi_growth.py instead, on ten times the rows, which need 15 GB of disk and 16 GB of memory to make
+#   BI=ways   runs bi_ways.py, which compares cursors, prepared statements and sorted views with typed queries
+#   BI=cores  runs bi_cores.py, which gives each engine 16 threads
 . "$(dirname "$0")/../lib.sh"
 cd "$ROOT" || exit 2
 
@@ -25,4 +26,4 @@ elif ! test/tools/server.sh status bi >/dev/null; then
 	test/tools/server.sh start bi jit=on || exit 1
 fi
 eval "$(test/tools/server.sh env bi)"
-$venv/bin/python -B "test/bench/bi${GROWTH:+_growth}${ASKED:+_ways}.py" "$(test/tools/server.sh path bi)" "$@"
+$venv/bin/python -B "test/bench/bi${BI:+_$BI}.py" "$(test/tools/server.sh path bi)" "$@"

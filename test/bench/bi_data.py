@@ -6,6 +6,7 @@ users who join over time. Both have 5 million rows at scale 1, and all their val
 `series` is a month of 6 million readings in the order of time. Its 1,000 sensors report at irregular times, and each has 60 tariffs.
 `shop` has 14 normalized tables with 13 million rows. A few customers and articles have most orders, and the columns of different
 tables are correlated: customers buy the brands of their country, and cheap brands get bad reviews and returns.
+`payments` has 3 million rows for columns of PostgreSQL's own types; see DECLARED in bi_tables.py.
 """
 
 import shutil
@@ -165,6 +166,31 @@ FROM r""",
 SELECT i::int AS item_id, pick(i, 2, ['wrong size', 'not as described', 'damaged in transit', 'defective', 'arrived late'], 2) AS reason
 FROM range({rows} * 6 // 5) t(i) WHERE hash(i, 1) % 100 < CASE WHEN bought(i, {rows}) // 50 % 4 = 0 THEN 12 ELSE 2 END""",
 }
+PAYMENTS = """
+WITH r AS (SELECT i, skewed(i, 1, {rows} // 25, 2) AS payer, hash(payer, skewed(i, 2, 12, 3)) AS host FROM range({rows} * 3 // 5) t(i))
+SELECT md5(i::varchar)::uuid AS id, md5('payer' || payer)::uuid AS payer_id,
+    timestamp '2026-01-01' + to_seconds(i * 15552000 // ({rows} * 3 // 5)) AS ts,
+    pick(i, 3, ['paid', 'open', 'refunded', 'failed', 'disputed'], 3) AS status,
+    ((5 + skewed(i, 4, 500000, 4)) / 100)::decimal(12, 2) AS amount,
+    (1 + skewed(i, 5, 40, 3) / 8)::decimal(8, 3) AS weight,
+    (1 + skewed(i, 6, 9, 4))::int AS quantity,
+    ['tag ' || skewed(i, 9, 200, 3), 'tag ' || skewed(i, 10, 200, 2), 'tag ' || skewed(i, 11, 200, 1)][:(hash(i, 12) % 4)::int] AS tags,
+    [skewed(i, 13, 5000, 2), skewed(i, 14, 5000, 2), skewed(i, 15, 5000, 2), skewed(i, 16, 5000, 2)][:1 + (hash(i, 17) % 4)::int]::int[] AS articles,
+    concat_ws('.', 10 + host % 3, host // 3 % 256, host // 768 % 256, host // 196608 % 256) AS ip,
+    '02:00:00:' || regexp_replace(lower(lpad(hex(payer), 6, '0')), '(..)(..)(..)', '\\1:\\2:\\3') AS device,
+    skewed(i, 18, 7200, 3)::int AS wait,
+    concat_ws('/', word(skewed(i, 19, 12, 2)), word(100 + skewed(i, 20, 300, 2)), word(hash(i, 21) % 500000)) AS path,
+    (hash(i, 22) % 1400000 / 10000 - 70)::double AS lat, (hash(i, 23) % 3600000 / 10000 - 180)::double AS lon,
+    CASE WHEN hash(i, 24) % 5 = 0 THEN json_object('coupon', word(hash(i, 25) % 900), 'items', hash(i, 15) % 9, 'request', hex(hash(i, 13)))
+        ELSE json_object('browser', pick(payer, 14, ['chrome', 'safari', 'firefox'], 2), 'request', hex(hash(i, 13))) END::varchar AS props
+FROM r
+"""
+PAYERS = """
+WITH r AS (SELECT i, hash(i, 0::bigint) AS host FROM range({rows} // 25) t(i))
+SELECT md5('payer' || i)::uuid AS id, pick(i, 1, ['free', 'basic', 'plus', 'team'], 2) AS plan, (hash(i, 2) % 100000 / 100)::decimal(12, 2) AS credit,
+    concat_ws('.', 10 + host % 3, host // 3 % 256, host // 768 % 256, host // 196608 % 256) AS home_ip
+FROM r
+"""
 # The data sets other than tpch and tpcds, with the query of each table.
 TABLES = {
     "hits": {"hits": HITS},
@@ -172,6 +198,7 @@ TABLES = {
     "activity": {"activity": ACTIVITY, "users": USERS, "products": PRODUCTS, "channels": CHANNELS, "campaigns": CAMPAIGNS},
     "series": {"readings": READINGS, "sensors": SENSORS, "tariffs": TARIFFS},
     "shop": SHOP,
+    "payments": {"payments": PAYMENTS, "payers": PAYERS},
 }
 
 

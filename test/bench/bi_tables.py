@@ -23,6 +23,12 @@ DIMENSIONS = ("part", "supplier", "customer", "nation", "region")
 MONTHS = [f"2026-{month:02}-01" for month in range(1, 8)]
 # One row of `activity` in a hundred is at least this new.
 RECENT = "2026-06-28 04:48:00"
+# The data set `payments` with types as PostgreSQL's users declare them. A weight shows only the digits that it needs.
+DECLARED = {
+    "payments": """id, payer_id, ts, status::status, amount + 0 AS amount, trim_scale(weight) AS weight, quantity, tags, articles, ip::inet,
+        device::macaddr, make_interval(secs => wait) AS wait, path, lat, lon, props::jsonb""",
+    "payers": "id, plan::plan, credit + 0 AS credit, home_ip::inet",
+}
 
 
 @dataclass(frozen=True)
@@ -151,6 +157,13 @@ def load_with_log(database: Database, db: Connection, schema: Schema) -> None:
         FOR r IN SELECT * FROM {source} WHERE ts >= '{RECENT}' ORDER BY id LOOP INSERT INTO activity VALUES (r.*); COMMIT; END LOOP; END$$""")
 
 
+def load_declared(database: Database, db: Connection, schema: Schema) -> None:
+    source = source_of(database, schema)
+    db.execute("CREATE TYPE status AS ENUM ('open', 'paid', 'failed', 'refunded', 'disputed'); CREATE TYPE plan AS ENUM ('free', 'basic', 'plus', 'team')")
+    for table, columns in DECLARED.items():
+        load(db, f"{schema}.{table}", f"SELECT {columns} FROM {source}.{table}")
+
+
 MAKERS = {
     "duckdb": import_files,
     "arrow": import_files,
@@ -159,4 +172,5 @@ MAKERS = {
     "months": load_months,
     "hot": load_months,
     "log": load_with_log,
+    "declared": load_declared,
 }

@@ -36,6 +36,7 @@ WORKLOADS = {
     "analyst": Workload("analyst", ("activity",), ("DuckDB",)),
     "series": Workload("series", ("series",), ("DuckDB",)),
     "shop": Workload("shop", ("shop",), ("DuckDB",)),
+    "types": Workload("types", ("payments",), ("DuckDB",), "declared"),
     "dashboard": Workload("dashboard", ("activity",), ("DuckDB",)),
     "dashboard-partitions": Workload("dashboard", ("activity",), (), "months"),
     "dashboard-heap": Workload("dashboard", ("activity",), (), "hot"),
