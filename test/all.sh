@@ -1,7 +1,7 @@
 #!/bin/bash
 # Runs the steps of a suite of test/suites.txt, on the extension that `make stage` has built. A failure does not keep the
 # other steps from running. The last line is the sum: `N passed, N failed, N skipped`. Full output is in $OUT/test/<step>.log.
-#   test/all.sh main|checked|sources|unit|sanitized|fuzz|sql|postgres|server     see the functions of these names
+#   test/all.sh main|checked|sources|unit|sanitized|fuzz|sql|postgres|threads|server     see the functions of these names
 #   test/all.sh tap [ARGUMENT ...]  test/tap.sh, with a sum
 #   ONLY="step ..." test/all.sh     some steps
 #   WITHOUT="step ..." test/all.sh  all other steps
@@ -199,19 +199,31 @@ no_reports() {
 	! cat "$RUN"/reports/* 2>/dev/null
 }
 
+# The tests that compare queries with heap twins, with more threads than most machines have cores.
+threads() {
+	local n
+	for n in 3 16; do
+		WORKERS=$n DIFF_SEED=$n DIFF_N=${DIFF_N:-2} run "diff-$n" test/diff/run.sh &
+		WORKERS=$n TAP_DIR=tap-workers step "tap-$n" tap test/tap.sh queries/{workers,groups,joins,orders}
+		wait
+		add "diff-$n" sum
+	done
+}
+
 # Joins, threads and the clients of stores and catalogs, inside a server. ThreadSanitizer has a thread
-# of its own, which scan/threads.pl would count.
+# of its own, which scan/threads.pl would count. --quick runs only the queries with 3 and 16 workers.
 server() {
-	local files=(queries/joins catalogs/rest stores/s3)
+	local n files=(queries/joins catalogs/rest stores/s3)
 	[ "$SANITIZE" = thread ] || files=(queries/joins scan/threads catalogs/{rest,hive_sql})
 	rm -f "$RUN"/reports/*
-	TAP_JOBS=2 step "tap-$SANITIZE" tap test/tap.sh "${files[@]}"
+	[ "${1:-}" = --quick ] || TAP_JOBS=2 step "tap-$SANITIZE" tap test/tap.sh "${files[@]}"
+	for n in 3 16; do WORKERS=$n step "workers-$n-$SANITIZE" tap test/tap.sh queries/workers; done
 	step "reports-$SANITIZE" work no_reports
 }
 
 case ${1:-main} in
-	main | checked | sources | unit | sanitized | fuzz | tap | sql | server | postgres) "${@:-main}" ;;
-	*) die "main, checked, sources, unit, sanitized, fuzz, tap, sql, server or postgres" ;;
+	main | checked | sources | unit | sanitized | fuzz | tap | sql | server | threads | postgres) "${@:-main}" ;;
+	*) die "main, checked, sources, unit, sanitized, fuzz, tap, sql, server, threads or postgres" ;;
 esac
 tell_failed
 echo "$passed passed, $failed failed, $skipped skipped"

@@ -8,6 +8,8 @@
 #   STAGE    a copy of the server's tree with the extension installed
 #   PGBIN    its programs
 #
+# With WORKERS=16, each new server runs even its small queries with that many threads, whatever cores the machine has.
+#
 # PostgreSQL refuses to run as root, so root hands the server to an unprivileged user
 # ($BIFANG_TEST_USER, default postgres). Anyone else runs it as themselves.
 
@@ -120,3 +122,11 @@ tell_failed() {
 
 find_run_dir
 find_stage
+
+# PostgreSQL::Test and server.sh add the file TEMP_CONFIG to the settings of a new server.
+if [ -n "${WORKERS:-}" ]; then
+	export TEMP_CONFIG=$RUN/workers-$WORKERS.conf
+	[ -s "$TEMP_CONFIG" ] || printf '%s\n' "bifang.cores = $WORKERS" "bifang.thread_rows_min = 0" \
+		"max_parallel_workers_per_gather = $((WORKERS - 1))" "max_parallel_workers = $((2 * WORKERS))" >"$TEMP_CONFIG"
+	chmod a+r "$TEMP_CONFIG"
+fi

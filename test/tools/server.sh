@@ -77,6 +77,7 @@ create() {
 		max_prepared_transactions = 16
 		log_line_prefix = '%m [%p] %q%a '
 		log_statement = 'none'
+		${TEMP_CONFIG:+include '$TEMP_CONFIG'}
 		include_if_exists = 'extra.conf'
 	CONF
 }
