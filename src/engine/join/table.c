@@ -267,7 +267,8 @@ fill_slots(BfJoinTable *t, BfEngine *e, uint32_t **heads, BfError *err)
 	if (t->how->top != NULL || t->how->pairs || t->how->test.has_condition ||
 		t->how->build_rows != BF_JOIN_NONE)
 		BF_NEW_RAW(t->arena, f.heads, n, err);
-	if (e != NULL && e->n_workers >= FILLING_WORKERS_MIN)
+	/* Without keys, a probe takes row 1 for the head of all rows. */
+	if (e != NULL && e->n_workers >= FILLING_WORKERS_MIN && t->how->n_keys > 0)
 		f.n_shares =
 			(int32_t) BF_MIN(n / (e->thread_rows_min / FILLING_PART + 1) + 1, e->n_workers);
 	if (f.n_shares > 1)

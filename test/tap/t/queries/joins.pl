@@ -143,8 +143,8 @@ for my $i (0 .. $#queries)
 }
 my $output = sql($script);
 is(join("\n", $output =~ /^differs:.*/gmx), q{}, "seed $seed: all queries give the twins' answers");
-for my $seen ((map { "Join Type: $_" } qw(Inner Left Semi Anti Right Full)), 'Hashed Input: first', 'Join Filter', 'Spilled', 'Threads', 'one by one=',
-	'by runtime filter')
+for my $seen ((map { "Join Type: $_" } qw(Inner Left Semi Anti Right Full)), 'Hashed Input: first', 'Join Filter', 'Threads', 'one by one=',
+	'by runtime filter', $ENV{WORKERS} ? () : 'Spilled')
 {
 	ok(scalar($output =~ qr/$seen/), "some plan shows $seen");    ## no critic (RequireExtendedFormatting)
 }

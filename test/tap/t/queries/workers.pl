@@ -67,6 +67,12 @@ for my $test ((map { ['in_any_order', $_] } @in_any_order), (map { ['in_order', 
 	is(sql("SET work_mem = '$_'; SELECT $digest('l', \$q\$$query\$q\$)"), $expected, "with $_: $query") for '16MB', '64kB';
 }
 
+my $keyless = 'SELECT a.id, (SELECT count(*) FROM t b WHERE b.id <= 300 AND b.wide < a.wide) + 0 FROM t a WHERE a.id <= 40';
+is(sql("SET bifang.thread_rows_min = 0; SELECT DISTINCT in_any_order('l', \$q\$$keyless\$q\$) FROM generate_series(1, 60)"),
+	sql("SELECT in_any_order('h', \$q\$$keyless\$q\$)"), 'a join without keys finds its rows in each of 60 runs');
+like(sql(q{SET work_mem = '64kB'; EXPLAIN ANALYZE SELECT sparse, repeat(word, 9), count(*) FROM l.t GROUP BY 1, 2}), qr/Spilled/x,
+	'with little memory, threads write files');
+
 my ($threads) = sql('EXPLAIN (ANALYZE, VERBOSE) SELECT a.word, count(*) FROM l.t a JOIN l.t b USING (wide) GROUP BY 1') =~ /Threads: \s (\d+)/x;
 cmp_ok($threads, '>=', 2, 'threads have done the work');
 
