@@ -115,12 +115,12 @@ choose_bloom_filters(BfArena *a, const BfIceTable *t, const BfSchema *schema,
 }
 
 static bool
-has_documents(const BfIceMetadata *m, const BfField *f)
+is_text_of(const BfIceMetadata *m, const BfField *f, const char *type)
 {
 	char key[sizeof BF_DECLARED_TYPE_KEY + 12];
 
 	(void) snprintf(key, sizeof key, BF_DECLARED_TYPE_KEY "%d", f->id);
-	return f->type.kind == BF_KIND_STRING && property_is(m, key, "pg_catalog.jsonb");
+	return f->type.kind == BF_KIND_STRING && property_is(m, key, type);
 }
 
 /* The texts of a row group are held until it ends, and their members take up to as much again. They
@@ -133,13 +133,19 @@ choose_documents(BfArena *a, const BfIceMetadata *m, const BfSchema *schema, siz
 		layout->order.n_fields > 0 || bf_ice_spec(m, m->specs.default_id)->n_fields > 0;
 	BfParquetWriteOptions *o = &layout->parquet;
 	int32_t *columns;
+	bool *are_numbers;
 
 	if (property_is(m, BF_JSON_MEMBERS_KEY, "false"))
 		return BF_OK;
 	BF_NEW(a, columns, schema->n_fields, err);
+	BF_NEW(a, are_numbers, schema->n_fields, err);
 	for (int32_t i = 0; i < schema->n_fields; i++)
-		if (has_documents(m, &schema->fields[i]))
+	{
+		are_numbers[o->documents.n] = is_text_of(m, &schema->fields[i], "numeric");
+		if (are_numbers[o->documents.n] || is_text_of(m, &schema->fields[i], "pg_catalog.jsonb"))
 			columns[o->documents.n++] = i;
+	}
+	o->documents.are_numbers = are_numbers;
 	o->documents.columns = columns;
 	o->documents.bytes = BF_MIN(2 * o->row_group_bytes, memory_bytes / (sorts ? 8 : 4));
 	return BF_OK;

@@ -33,7 +33,9 @@ bfi_column_new(BfParquetWriter *w, BfiColumnOut *c, const BfiLeafOut *leaf, BfEr
 			BF_TRY(bfi_bloom_new(w, &c->bloom, err));
 	for (int32_t i = 0; i < w->options.documents.n; i++)
 		if (w->options.documents.columns[i] == leaf->top)
-			return bfi_documents_new(a, &c->documents, err);
+			return w->options.documents.are_numbers != NULL && w->options.documents.are_numbers[i]
+					   ? bfi_numbers_new(a, &c->numbers, err)
+					   : bfi_documents_new(a, &c->documents, err);
 	return BF_OK;
 }
 
@@ -261,6 +263,8 @@ bfi_column_append(BfParquetWriter *w, BfiColumnOut *c, const BfiPiece *piece, Bf
 	BfiPiece p = *piece;
 
 	BF_ASSERT((leaf->max_rep > 0) == (p.rep != NULL));
+	if (c->numbers != NULL)
+		BF_TRY(bfi_numbers_hold(c->numbers, piece, err));
 	if (c->documents != NULL)
 		BF_TRY(bfi_documents_hold(c->documents, piece, err));
 	while (p.n_levels > 0)

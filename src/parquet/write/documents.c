@@ -9,7 +9,6 @@
 #include "parquet/write/internal.h"
 
 #define HELD_BYTES_MAX ((size_t) 1 << 36)
-#define VARINT_BYTES_MAX 10
 #define CANCEL_ROWS 256
 
 struct BfiDocumentsOut
@@ -87,28 +86,9 @@ bfi_documents_clear(BfiDocumentsOut *d)
 /* ---- from documents to parts ---- */
 
 static inline BfStatus
-make_room(BfBuffer *b, size_t bytes, BfError *err)
-{
-	return BF_LIKELY(b->cap - b->len >= bytes) ? BF_OK : bf_buffer_reserve(b, bytes, err);
-}
-
-/* Adds a row, and a number that is its value or the length of its text. */
-static inline BfStatus
-add_row(BfiPartOut *p, int32_t row, uint64_t number, size_t text_bytes, BfError *err)
-{
-	BF_TRY(make_room(&p->gaps, VARINT_BYTES_MAX, err));
-	BF_TRY(make_room(&p->values, VARINT_BYTES_MAX + text_bytes, err));
-	p->gaps.len += bf_put_uvarint(p->gaps.data + p->gaps.len, (uint64_t) (row - p->next_row));
-	p->values.len += bf_put_uvarint(p->values.data + p->values.len, number);
-	p->next_row = row + 1;
-	p->n++;
-	return BF_OK;
-}
-
-static inline BfStatus
 add_text(BfiPartOut *p, int32_t row, BfView text, BfError *err)
 {
-	BF_TRY(add_row(p, row, text.len, text.len, err));
+	BF_TRY(bfi_part_add_row(p, row, text.len, text.len, err));
 	if (text.len > 0)
 		memcpy(p->values.data + p->values.len, text.ptr, text.len);
 	p->values.len += text.len;
@@ -123,7 +103,7 @@ add_hit(BfiMembersOut *m, int32_t row, const BfMemberHit *hit, BfBuffer *room, B
 	const BfMemberPart part = bf_member_part_of(hit->text, &number);
 
 	if (part <= BF_MEMBER_DECIMAL)
-		return add_row(&parts[part], row, bf_zigzag(number), 0, err);
+		return bfi_part_add_row(&parts[part], row, bf_zigzag(number), 0, err);
 	if (*hit->text.ptr == '{')
 		m->flags[hit->node] |= BFI_NODE_OBJECTS;
 	/* The part STRING of node 0 is for declined documents. */
@@ -131,7 +111,7 @@ add_hit(BfiMembersOut *m, int32_t row, const BfMemberHit *hit, BfBuffer *room, B
 		return add_text(&parts[BF_MEMBER_JSON], row, hit->text, err);
 	if (!bf_json_has_escapes(hit->text))
 		return add_text(&parts[part], row, bf_json_inside(hit->text), err);
-	BF_TRY(make_room(room, hit->text.len, err));
+	BF_TRY(bfi_part_room(room, hit->text.len, err));
 	return add_text(&parts[part], row, bf_json_string(hit->text, room->data), err);
 }
 
@@ -152,7 +132,7 @@ add_documents(BfArena *a, const BfView *texts, BfiMembersOut *m, BfError *err)
 			BF_TRY(bf_check_cancel(bf_arena_host(a), err));
 		if (texts[row].ptr == NULL)
 			continue;
-		BF_TRY(add_row(&m->parts[BFI_PART_DOCUMENTS], row, 0, 0, err));
+		BF_TRY(bfi_part_add_row(&m->parts[BFI_PART_DOCUMENTS], row, 0, 0, err));
 		n = bf_utf8_is_valid(texts[row]) ? bf_member_pick(picker, texts[row], &hits) : 0;
 		if (n == 0)
 			BF_TRY(add_text(&m->parts[BF_MEMBER_STRING], row, texts[row], err));

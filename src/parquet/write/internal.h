@@ -259,6 +259,7 @@ typedef struct BfiChunkOut
 
 typedef struct BfiBloomOut BfiBloomOut;
 typedef struct BfiDocumentsOut BfiDocumentsOut;
+typedef struct BfiNumbersOut BfiNumbersOut;
 
 typedef struct BfiColumnOut
 {
@@ -267,6 +268,7 @@ typedef struct BfiColumnOut
 	BfiFill fill;
 	BfiChunkOut chunk;
 	BfiBloomOut *bloom;			/* NULL: none */
+	BfiNumbersOut *numbers;		/* NULL: its texts are not stored as numbers */
 	BfiDocumentsOut *documents; /* NULL: its members are not stored */
 	/* Of the file. */
 	BfiRange range;
@@ -443,6 +445,27 @@ bfi_parts_of(const BfiMembersOut *m, int32_t node)
 	return m->parts + (size_t) node * BFI_NODE_PARTS;
 }
 
+#define BFI_VARINT_BYTES_MAX 10
+
+static inline BfStatus
+bfi_part_room(BfBuffer *b, size_t bytes, BfError *err)
+{
+	return BF_LIKELY(b->cap - b->len >= bytes) ? BF_OK : bf_buffer_reserve(b, bytes, err);
+}
+
+/* Adds a row, and a number that is its value or the length of its text. */
+static inline BfStatus
+bfi_part_add_row(BfiPartOut *p, int32_t row, uint64_t number, size_t text_bytes, BfError *err)
+{
+	BF_TRY(bfi_part_room(&p->gaps, BFI_VARINT_BYTES_MAX, err));
+	BF_TRY(bfi_part_room(&p->values, BFI_VARINT_BYTES_MAX + text_bytes, err));
+	p->gaps.len += bf_put_uvarint(p->gaps.data + p->gaps.len, (uint64_t) (row - p->next_row));
+	p->values.len += bf_put_uvarint(p->values.data + p->values.len, number);
+	p->next_row = row + 1;
+	p->n++;
+	return BF_OK;
+}
+
 extern BfStatus bfi_documents_new(BfArena *a, BfiDocumentsOut **out, BfError *err) BF_MUST_CHECK;
 /* Copies the texts of a piece of a flat column. */
 extern BfStatus
@@ -452,6 +475,14 @@ extern size_t bfi_documents_bytes(const BfiDocumentsOut *d);
 extern BfStatus bfi_documents_members(BfArena *a, const BfiDocumentsOut *d, BfiMembersOut **out,
 									  BfError *err) BF_MUST_CHECK;
 extern void bfi_documents_clear(BfiDocumentsOut *d);
+
+extern BfStatus bfi_numbers_new(BfArena *a, BfiNumbersOut **out, BfError *err) BF_MUST_CHECK;
+/* Takes the texts of a piece of a flat column. */
+extern BfStatus bfi_numbers_hold(BfiNumbersOut *d, const BfiPiece *p, BfError *err) BF_MUST_CHECK;
+extern size_t bfi_numbers_bytes(const BfiNumbersOut *d);
+/* Returns the parts of the held numbers, or NULL if the row group gets none. */
+extern BfiMembersOut *bfi_numbers_members(BfiNumbersOut *d);
+extern void bfi_numbers_clear(BfiNumbersOut *d);
 
 typedef struct BfiDirectoryOut BfiDirectoryOut;
 

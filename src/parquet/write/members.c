@@ -270,6 +270,18 @@ put_block(BfParquetWriter *w, int32_t column, BfiMembersOut *members, BfError *e
 	return bf_buffer_append(d->table, &e, sizeof e, err);
 }
 
+static BfStatus
+put_numbers(BfParquetWriter *w, int32_t column, BfiNumbersOut *numbers, BfError *err)
+{
+	BfiMembersOut *members = bfi_numbers_members(numbers);
+
+	if (members != NULL)
+		BF_TRY(put_block(w, column, members, err));
+	bfi_numbers_clear(numbers);
+	bf_arena_reset(w->directory->arena);
+	return BF_OK;
+}
+
 BfStatus
 bfi_directory_row_group(BfParquetWriter *w, BfError *err)
 {
@@ -278,6 +290,8 @@ bfi_directory_row_group(BfParquetWriter *w, BfError *err)
 		BfiDocumentsOut *documents = w->columns[i].documents;
 		BfiMembersOut *members;
 
+		if (w->columns[i].numbers != NULL)
+			BF_TRY(put_numbers(w, w->leaves[i].top, w->columns[i].numbers, err));
 		if (documents == NULL)
 			continue;
 		BF_TRY(bfi_documents_members(w->directory->arena, documents, &members, err));

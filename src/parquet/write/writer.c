@@ -210,11 +210,15 @@ bool
 bfi_row_group_is_full(const BfParquetWriter *w)
 {
 	size_t documents = 0;
+	size_t numbers = 0;
 
 	for (int32_t i = 0; i < w->n_leaves; i++)
 		if (w->columns[i].documents != NULL)
 			documents += bfi_documents_bytes(w->columns[i].documents);
-	return held_bytes(w) >= w->options.row_group_bytes || documents > w->options.documents.bytes ||
+		else if (w->columns[i].numbers != NULL)
+			numbers += bfi_numbers_bytes(w->columns[i].numbers);
+	return held_bytes(w) + numbers >= w->options.row_group_bytes ||
+		   documents > w->options.documents.bytes ||
 		   (w->group_bytes >= GROUP_RAW_BYTES && w->group_bytes >= w->options.row_group_bytes);
 }
 

@@ -48,7 +48,8 @@ typedef struct BfParquetSort
 /* Columns of JSON texts whose frequent members are stored as columns too (../directory.h). */
 typedef struct BfParquetDocuments
 {
-	const int32_t *columns; /* of the schema; STRING or JSON */
+	const int32_t *columns;	 /* of the schema; STRING or JSON */
+	const bool *are_numbers; /* for each of them: its texts are numbers; may be NULL */
 	int32_t n;
 	size_t bytes; /* a row group also ends when it holds so many of these texts; 64 MiB */
 } BfParquetDocuments;
