@@ -4,7 +4,7 @@
  */
 #include "engine/compute/aggregate_internal.h"
 #include "engine/compute/float_sum.h"
-#include "engine/compute/numeric.h"
+#include "engine/compute/numeric_small.h"
 
 #define PAIRED_FOLDS 3
 
@@ -259,6 +259,21 @@ grow_sums(const BfAggregate *g, const BfiFold *f, BfNumericSum **out, BfError *e
 	return BF_OK;
 }
 
+/* Returns false unless the term is small, the sum has its scale already, and both have room. */
+static inline bool
+add_small(BfNumericSum *sum, BfView numeric)
+{
+	BfiSmall term;
+
+	if (!bfi_small_decode(numeric, &term) ||
+		(uint32_t) (sum->scale - term.scale) > BFI_SMALL_DIGITS ||
+		sum->value != (int64_t) sum->value)
+		return false;
+	sum->value += (bf_i128) term.value * bf_powers_of_ten[sum->scale - term.scale];
+	sum->any = true;
+	return true;
+}
+
 /* The groups get room for their sums only when a value comes. */
 BfStatus
 bfi_aggregate_fold_numerics(BfAggregate *g, BfiFold *f, int32_t n, BfError *err)
@@ -273,7 +288,9 @@ bfi_aggregate_fold_numerics(BfAggregate *g, BfiFold *f, int32_t n, BfError *err)
 		{
 			const int32_t i = w * 64 + __builtin_ctzll(left);
 
-			BF_TRY(bf_numeric_sum_add(g->texts, &sums[g->ids[i]], bf_lane_view(f->values, i), err));
+			if (BF_UNLIKELY(!add_small(&sums[g->ids[i]], bf_lane_view(f->values, i))))
+				BF_TRY(bf_numeric_sum_add(g->texts, &sums[g->ids[i]], bf_lane_view(f->values, i),
+										  err));
 		}
 	return BF_OK;
 }

@@ -7,6 +7,8 @@
  */
 #include "engine/compute/aggregate_internal.h"
 
+#include "engine/compute/numeric_small.h"
+
 /* What the extras of a pick say of a group. A text's room has so many bytes more than HAS_VALUE. */
 #define HAS_ONLY_THIS (-1) /* until the batch's leaders are stored */
 #define HAS_NOTHING 0
@@ -15,6 +17,7 @@
 
 /* Pairs of a group and a dictionary's entry that are remembered as compared. */
 #define SEEN_BITS 14
+#define RANKS_KEPT 256
 
 static inline BfView *
 texts_of(const BfiFold *f)
@@ -141,6 +144,39 @@ skip_worse(const BfAggregate *g, const BfiFold *f, uint64_t *rows, int32_t n)
 	}
 }
 
+/* Most numerics lose to the value of their group by their first digits. */
+static void
+skip_worse_numerics(const BfAggregate *g, const BfiFold *f, uint64_t *rows, int32_t n)
+{
+	const int64_t flip = (g->what.folds[f - g->folds].flags & BF_FOLD_DESCENDING) != 0 ? -1 : 0;
+	const int64_t *has = BFI_COUNTS(f->extras);
+	const BfView *best = texts_of(f);
+	const BfLane x = *f->values;
+	int64_t ranks[RANKS_KEPT];
+	uint32_t ranked[RANKS_KEPT]; /* the group whose rank stands in a place */
+
+	memset(ranked, 0xff, sizeof ranked);
+	for (int32_t w = 0; w < bf_lane_words(n); w++)
+	{
+		uint64_t worse = 0;
+
+		for (uint64_t left = rows[w] & bf_lane_valid(&x, w); left != 0; left &= left - 1)
+		{
+			const int32_t i = w * 64 + __builtin_ctzll(left);
+			const uint32_t group = g->ids[i];
+			const uint32_t at = group % RANKS_KEPT;
+
+			if (ranked[at] != group)
+				ranks[at] =
+					has[group] >= HAS_VALUE ? bfi_numeric_rank(best[group]) ^ flip : INT64_MAX;
+			ranked[at] = group;
+			worse |= left & -left &
+					 -(uint64_t) ((bfi_numeric_rank(bf_lane_view(&x, i)) ^ flip) > ranks[at]);
+		}
+		rows[w] &= ~worse;
+	}
+}
+
 /* `leaders` has, by group, its leader's row + 1. `led` gets the groups that have one. */
 static BfStatus
 find_leaders(BfAggregate *g, const BfiFold *head, const BfiFold *end, const uint64_t *rows,
@@ -238,6 +274,9 @@ pick(BfAggregate *g, BfiFold *head, const BfiFold *end, const uint64_t *rows, in
 	if (head->values->kind == BF_LANE_INT && (flags & BF_FOLD_ANY) == 0 &&
 		(head->values->valid == NULL || (flags & BF_FOLD_STRICT) != 0))
 		skip_worse(g, head, open, n);
+	if (g->what.folds[head - g->folds].collation == &bf_numeric_order &&
+		(flags & (BF_FOLD_ANY | BF_FOLD_CARRIED)) == 0)
+		skip_worse_numerics(g, head, open, n);
 	BF_TRY(find_leaders(g, head, end, open, n, leaders, led, &n_led, err));
 	for (const BfiFold *f = head; f < end; f++)
 		BF_TRY(store_leaders(g, f, leaders, led, n_led, err));

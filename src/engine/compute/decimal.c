@@ -81,6 +81,8 @@ weight_of(BfDecimal d, uint32_t *first)
 
 	if (size == 0 || behind <= 0)
 		*first = size == 0 ? 0 : (uint32_t) (size * (bf_u128) bf_power_of_ten(-behind));
+	else if (size >> 32 == 0)
+		*first = (uint32_t) size / (uint32_t) bf_power_of_ten(behind);
 	else if (size >> 64 == 0)
 		*first = (uint32_t) ((uint64_t) size / (uint64_t) bf_power_of_ten(behind));
 	else

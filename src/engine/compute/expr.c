@@ -156,6 +156,19 @@ bf_program_begin(BfProgram *p, const BfLane *inputs, int32_t n)
 
 /* ---- computing ---- */
 
+BfStatus
+bfi_results_room(BfArena *a, BfiNode *node, const BfiTextCall *call, size_t bytes, uint8_t **out,
+				 BfError *err)
+{
+	if (node->results == NULL)
+		BF_TRY(bf_arena_child(a, "results", SIZE_MAX, &node->results, err));
+	if (node->epoch != call->batch)
+		bf_arena_reset(node->results);
+	node->epoch = call->batch;
+	BF_NEW_RAW(node->results, *out, bytes, err);
+	return BF_OK;
+}
+
 static void
 compute_const(BfiNode *node, int32_t n)
 {
@@ -384,6 +397,8 @@ apply_text(BfProgram *p, BfiNode *node, const BfLane *const *args, BfError *err)
 	{
 		case BF_OP_TEXT: return bfi_compute_text(p->arena, node, &call, err);
 		case BF_OP_PRINT: return bfi_compute_print(p->arena, node, &call, err);
+		case BF_OP_ARRAY: return bfi_compute_array(p->arena, node, &call, err);
+		case BF_OP_NETWORK: return bfi_compute_network(p->arena, node, &call, err);
 		case BF_OP_INTERVAL: return bfi_compute_interval(p->arena, node, &call, err);
 		default: return bfi_compute_numeric(p->arena, node, &call, err);
 	}
@@ -415,7 +430,7 @@ compute(BfProgram *p, BfiNode *node, BfError *err)
 								e->n_args > 0 ? args[0] : p->inputs + e->json->first_input,
 								p->batch, p->n, err);
 	if (e->op == BF_OP_TEXT || e->op == BF_OP_NUMERIC || e->op == BF_OP_PRINT ||
-		e->op == BF_OP_INTERVAL)
+		e->op == BF_OP_INTERVAL || e->op == BF_OP_ARRAY || e->op == BF_OP_NETWORK)
 		return apply_text(p, node, args, err);
 	BF_NEVER(err, e->n_args != 1 && e->n_args != 2);
 	return apply(p, node, args[0], args[e->n_args - 1], err);

@@ -40,6 +40,8 @@ typedef enum BfOp
 	BF_OP_TEXT,		/* the function `low` of text.h */
 	BF_OP_PRINT,	/* the function `low` of print.h */
 	BF_OP_INTERVAL, /* the function `low` of interval.h */
+	BF_OP_ARRAY,	/* the function `low` of array.h, with the packed layout `high` */
+	BF_OP_NETWORK,	/* the function `low` of network.h */
 	BF_OP_JSON,		/* the call `json` (json.h) */
 	BF_OP_CALENDAR, /* the field `low` (calendar.h) of microseconds, or of days if `single` */
 	/* Of two of one kind, but TRUTH. */

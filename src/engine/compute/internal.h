@@ -25,11 +25,11 @@ typedef struct BfiNode
 	uint64_t rows[BF_VALIDITY_WORDS]; /* ... and for which of its rows it is right */
 	int32_t filled;					  /* CONST: rows that have a value */
 	uint64_t *doubts;				  /* the program's; NULL: it is strict */
-	BfArena *results;				  /* NUMERIC */
+	BfArena *results;				  /* NUMERIC, ARRAY */
 	BfiMemo *memo;					  /* CALL */
 	BfiTexts *texts;				  /* TEXT, PRINT */
 	BfiPrinted *printed;			  /* PRINT */
-	uint8_t *made;					  /* INTERVAL: the bytes of results */
+	uint8_t *made;					  /* INTERVAL, NETWORK: the bytes of results */
 	BfiJsons *jsons;				  /* JSON */
 	int32_t *days;					  /* CALENDAR: pairs of a day's tag and its field */
 	BfiSet *set;					  /* IN */
@@ -80,6 +80,20 @@ bfi_compute_print(BfArena *a, BfiNode *node, const BfiTextCall *call, BfError *e
 extern BfStatus bfi_compute_interval(BfArena *a, BfiNode *node, const BfiTextCall *call,
 									 BfError *err) BF_MUST_CHECK;
 
+extern BfStatus
+bfi_compute_array(BfArena *a, BfiNode *node, const BfiTextCall *call, BfError *err) BF_MUST_CHECK;
+extern BfStatus
+bfi_compute_network(BfArena *a, BfiNode *node, const BfiTextCall *call, BfError *err) BF_MUST_CHECK;
+/*
+ * Computes the rows of a BF_OP_NUMERIC whose arguments and result fit 64 bits, and clears their
+ * bits in `rows`. Numerics are made at *room, which advances.
+ */
+extern void bfi_compute_small(BfiNode *node, const BfLane *x, const BfLane *y, int32_t n,
+							  uint64_t *rows, uint8_t **room);
+/* Allocates bytes for results. Those of the same batch stay, since other lanes may point to them.
+ */
+extern BfStatus bfi_results_room(BfArena *a, BfiNode *node, const BfiTextCall *call, size_t bytes,
+								 uint8_t **out, BfError *err) BF_MUST_CHECK;
 /* `documents` is a lane of texts, or the first member lane. */
 extern BfStatus bfi_compute_json(BfArena *a, BfiNode *node, const BfLane *documents, uint64_t batch,
 								 int32_t n, BfError *err) BF_MUST_CHECK;
@@ -102,6 +116,18 @@ bfi_strict_validity(BfiNode *node, const BfLane *const *args, int32_t n_args, in
 			node->room.valid[w] &= args[i]->valid[w];
 		node->lane.valid = args[i]->valid != NULL ? node->room.valid : node->lane.valid;
 	}
+}
+
+/* Zeroes the results, and sets `rows` to those that are asked for and whose arguments have values.
+ */
+static inline void
+bfi_begin_strict(BfiNode *node, const BfiTextCall *call, uint64_t *rows)
+{
+	bfi_strict_validity(node, call->args, node->expr.n_args, call->n);
+	memset(node->room.data, 0, (size_t) call->n * bf_lane_value_bytes(node->expr.kind));
+	for (int32_t w = 0; w < bf_lane_words(call->n); w++)
+		rows[w] = node->rows[w] & node->room.valid[w] &
+				  (node->doubts == NULL ? UINT64_MAX : ~node->doubts[w]);
 }
 
 /* Is the row's result asked for, and not NULL? */

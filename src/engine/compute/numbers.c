@@ -81,6 +81,23 @@ powers_of_floats(BfiNode *node, const BfLane *x, const BfLane *y, int32_t n)
 }
 
 static bool
+angles(BfiNode *node, const BfLane *x, const BfLane *y, int32_t n)
+{
+	double *out = node->room.data;
+
+	switch (node->expr.low)
+	{
+		case BF_MATH_SIN: EACH_FLOAT(sin(v), !isfinite(v));
+		case BF_MATH_COS: EACH_FLOAT(cos(v), !isfinite(v));
+		case BF_MATH_TAN: EACH_FLOAT(tan(v), !isfinite(v));
+		case BF_MATH_ASIN: EACH_FLOAT(asin(v), isnan(out[i]));
+		case BF_MATH_ACOS: EACH_FLOAT(acos(v), isnan(out[i]));
+		case BF_MATH_ATAN: EACH_FLOAT(atan(v), isnan(v));
+		default: EACH_FLOAT(atan2(v, y->data.floats[i]), isnan(out[i]));
+	}
+}
+
+static bool
 nearest_ints(BfiNode *node, const BfLane *x, int32_t n)
 {
 	int64_t *out = node->room.data;
@@ -146,6 +163,8 @@ bfi_compute_math(BfiNode *node, const BfLane *x, const BfLane *y, int32_t n)
 		done = round_floats(node, x, n);
 	else if (f <= BF_MATH_SIGN)
 		done = x->kind == BF_LANE_INT ? signs_of_ints(node, x, n) : signs_of_floats(node, x, n);
+	else if (f >= BF_MATH_SIN && f <= BF_MATH_ATAN2)
+		done = angles(node, x, y, n);
 	else if (f <= BF_MATH_CANONICAL)
 		done = powers_of_floats(node, x, y, n);
 	else if (f == BF_MATH_NEAREST_INT)

@@ -27,6 +27,13 @@ typedef enum BfMath
 	BF_MATH_LOG10,
 	BF_MATH_EXP,
 	BF_MATH_POWER,
+	BF_MATH_SIN,
+	BF_MATH_COS,
+	BF_MATH_TAN,
+	BF_MATH_ASIN,
+	BF_MATH_ACOS,
+	BF_MATH_ATAN,
+	BF_MATH_ATAN2,
 	BF_MATH_CANONICAL,	 /* normalizes -0 to 0, and all NaNs to one bit pattern */
 	BF_MATH_NEAREST_INT, /* rounds a FLOAT to the nearest INT */
 	/* These functions take two INTs. The result is NULL only if both are. */

@@ -3,7 +3,7 @@
  */
 #include "engine/compute/numeric.h"
 
-#include "engine/compute/numeric_internal.h"
+#include "engine/compute/numeric_small.h"
 #include "vec/server_numeric.h"
 #include "vec/type.h"
 
@@ -46,8 +46,8 @@ without_padding(uint32_t digit, int32_t padding)
 						  : digit / 1000;
 }
 
-bool
-bf_numeric_decode(BfView numeric, BfDecimal *out)
+static bool
+decode_long(BfView numeric, BfDecimal *out)
 {
 	const BfiNumeric n = bfi_numeric_parts(numeric);
 	const int32_t fraction = (n.scale + BASE_DIGITS - 1) / BASE_DIGITS;
@@ -75,6 +75,17 @@ bf_numeric_decode(BfView numeric, BfDecimal *out)
 	value = value * small_powers[BASE_DIGITS - padding] +
 			without_padding((uint32_t) bfi_numeric_digit(&n, last), padding);
 	*out = (BfDecimal){n.class == BFI_NUMERIC_NEGATIVE ? -value : value, n.scale};
+	return true;
+}
+
+bool
+bf_numeric_decode(BfView numeric, BfDecimal *out)
+{
+	BfiSmall small;
+
+	if (!bfi_small_decode(numeric, &small))
+		return decode_long(numeric, out);
+	*out = (BfDecimal){small.value, small.scale};
 	return true;
 }
 
@@ -147,15 +158,15 @@ encode_long(BfDecimal d, uint8_t *to)
 	return (BfView){to, len};
 }
 
-/* The four digits of a number below BASE^4, as they are stored. */
+/* Returns size / BASE^4 for a size below BASE^8. A double's guess is off by a few at most. */
 static inline uint64_t
-four_digits_of(uint64_t value)
+upper_half_of(bf_u128 size)
 {
-	const uint32_t high = (uint32_t) (value / (BASE * BASE));
-	const uint32_t low = (uint32_t) (value % (BASE * BASE));
+	const int64_t half = (int64_t) BASE * BASE * BASE * BASE;
+	const int64_t guess = (int64_t) ((double) (int64_t) (size >> 48) * (0x1p48 / (double) half));
+	const int64_t rest = (int64_t) ((uint64_t) size - (uint64_t) guess * (uint64_t) half);
 
-	return high / BASE | (uint64_t) (high % BASE) << 16 | (uint64_t) (low / BASE) << 32 |
-		   (uint64_t) (low % BASE) << 48;
+	return (uint64_t) (guess + (rest + 16 * half) / half - 16);
 }
 
 /* Quotients and averages have about 20 decimal digits. These need no loop. */
@@ -165,10 +176,9 @@ encode_eight_digits(bf_u128 size, BfiNumeric n, uint8_t *to)
 	const uint64_t half = (uint64_t) BASE * BASE * BASE * BASE;
 	const int32_t fraction = (n.scale + BASE_DIGITS - 1) / BASE_DIGITS;
 	const bf_u128 padded = size * small_powers[fraction * BASE_DIGITS - n.scale];
-	const uint64_t upper =
-		padded >> 64 == 0 ? (uint64_t) padded / half : (uint64_t) (padded / half);
-	const uint64_t first = four_digits_of(upper);
-	const uint64_t second = four_digits_of((uint64_t) padded - upper * half);
+	const uint64_t upper = upper_half_of(padded);
+	const uint64_t first = bfi_four_digits_of(upper);
+	const uint64_t second = bfi_four_digits_of((uint64_t) padded - upper * half);
 	const int32_t leading =
 		(first != 0 ? __builtin_ctzll(first) : 64 + __builtin_ctzll(second)) / 16;
 	const int32_t trailing =

@@ -9,12 +9,15 @@
 #include "base/map.h"
 
 #define KEY_EXTRA_BYTES 2
+/* A dictionary is computed entry by entry if it has so many times fewer entries than rows. */
+#define ROWS_PER_ENTRY 4
 
 /* Rounds to the scale, which may be greater than the decimal's or negative. */
 static bool
 round_to(BfDecimal *d, int64_t scale, BfMath way)
 {
 	bf_i128 unit;
+	bf_i128 whole;
 	bf_i128 rest;
 
 	if (scale >= d->scale)
@@ -22,8 +25,11 @@ round_to(BfDecimal *d, int64_t scale, BfMath way)
 	if (d->scale - scale >= BF_DECIMAL_SCALE_MAX)
 		return false;
 	unit = bf_power_of_ten(d->scale - (int32_t) scale);
-	rest = d->value % unit;
-	d->value /= unit;
+	whole = d->value == (int64_t) d->value && unit == (int64_t) unit
+				? (int64_t) d->value / (int64_t) unit
+				: d->value / unit;
+	rest = d->value - whole * unit;
+	d->value = whole;
 	if (way == BF_MATH_ROUND)
 		d->value += (2 * rest >= unit) - (2 * rest <= -unit);
 	else if (way != BF_MATH_TRUNC)
@@ -232,7 +238,6 @@ try_long_row(BfiNode *node, const BfLane *x, const BfLane *y, int64_t row, bool 
 	return BF_OK;
 }
 
-/* Results of the same batch stay, since other lanes may point to them. */
 static BfStatus
 make_room(BfArena *a, BfiNode *node, const BfiTextCall *call, const uint64_t *rows, uint8_t **out,
 		  BfError *err)
@@ -240,17 +245,11 @@ make_room(BfArena *a, BfiNode *node, const BfiTextCall *call, const uint64_t *ro
 	const bool keys = node->expr.low == BF_NUMERIC_KEY || node->expr.low == BF_NUMERIC_HASH;
 	size_t bytes = 0;
 
-	if (node->results == NULL)
-		BF_TRY(bf_arena_child(a, "numerics", SIZE_MAX, &node->results, err));
-	if (node->epoch != call->batch)
-		bf_arena_reset(node->results);
-	node->epoch = call->batch;
 	if (keys)
 		BF_EACH_ROW(rows, call->n, bytes += bf_lane_view(call->args[0], i).len + KEY_EXTRA_BYTES)
 	else if (node->expr.kind == BF_LANE_BYTES)
 		bytes = (size_t) bf_validity_count(rows, call->n) * BF_NUMERIC_BYTES;
-	BF_NEW_RAW(node->results, *out, bytes, err);
-	return BF_OK;
+	return bfi_results_room(a, node, call, bytes, out, err);
 }
 
 static inline bool
@@ -294,7 +293,68 @@ repeat_result(BfiNode *node, int32_t row, int32_t before)
 		memcpy(results + (size_t) row * bytes, results + (size_t) before * bytes, sizeof(int64_t));
 }
 
-/* The results of a window, and the values of a join's table, often repeat in neighbouring rows. */
+/*
+ * Computes the rows whose bits are set, and leaves those set that the server must take. The results
+ * of a window, and the values of a join's table, often repeat in neighbouring rows.
+ */
+static BfStatus
+compute_rows(BfArena *a, BfiNode *node, const BfiTextCall *call, uint64_t *rows, BfError *err)
+{
+	const BfLane *x = call->args[0];
+	const BfLane *y = call->args[node->expr.n_args - 1];
+	Decoded last = {0};
+	int32_t before = -1;
+	uint8_t *room;
+
+	BF_TRY(make_room(a, node, call, rows, &room, err));
+	memset(node->room.data, 0, (size_t) call->n * bf_lane_value_bytes(node->expr.kind));
+	bfi_compute_small(node, x, y, call->n, rows, &room);
+	for (int32_t w = 0; w < bf_lane_words(call->n); w++)
+		for (uint64_t left = rows[w]; left != 0; left &= left - 1)
+		{
+			const int32_t row = w * 64 + __builtin_ctzll(left);
+			bool done = true;
+
+			if (before >= 0 && is_same_value(x, row, before) && is_same_value(y, row, before))
+				repeat_result(node, row, before);
+			else if (!compute_row(node, x, y, row, &last, &room))
+				BF_TRY(try_long_row(node, x, y, row, &done, err));
+			rows[w] ^= done ? left & -left : 0;
+			before = done ? row : -1;
+		}
+	return BF_OK;
+}
+
+/* Computes each entry of a small dictionary once. Clears *done if one of them has no result. */
+static BfStatus
+compute_entries(BfArena *a, BfiNode *node, const BfiTextCall *call, bool *done, BfError *err)
+{
+	const BfLane *x = call->args[0];
+	const BfLane entries = {BF_LANE_BYTES, .data = x->data};
+	const BfLane *y = call->args[node->expr.n_args - 1];
+	const BfLane *const args[] = {&entries, y == x ? &entries : y};
+	int64_t *numbers = node->room.data;
+	int64_t results[BF_BATCH_ROWS / ROWS_PER_ENTRY];
+	uint64_t rows[BF_VALIDITY_WORDS];
+
+	bf_bits_first(rows, x->n_entries, BF_VALIDITY_WORDS);
+	BF_TRY(compute_rows(a, node, &(BfiTextCall){args, true, call->batch, x->n_entries}, rows, err));
+	*done = bf_bits_next(rows, x->n_entries, 0) < 0;
+	if (*done && node->expr.kind == BF_LANE_BYTES)
+	{
+		node->lane.codes = x->codes;
+		node->lane.n_entries = x->n_entries;
+		node->lane.epoch = bf_lane_new_epoch();
+	}
+	else if (*done)
+	{
+		memcpy(results, numbers, (size_t) x->n_entries * sizeof *results);
+		for (int32_t i = 0; i < call->n; i++)
+			numbers[i] = results[x->codes[i]];
+	}
+	return BF_OK;
+}
+
 BfStatus
 bfi_compute_numeric(BfArena *a, BfiNode *node, const BfiTextCall *call, BfError *err)
 {
@@ -302,9 +362,7 @@ bfi_compute_numeric(BfArena *a, BfiNode *node, const BfiTextCall *call, BfError 
 	const BfLane *y = call->args[node->expr.n_args - 1];
 	const int32_t n = call->n;
 	uint64_t rows[BF_VALIDITY_WORDS];
-	Decoded last = {0};
-	int32_t before = -1;
-	uint8_t *room;
+	bool done = false;
 
 	if (bf_lane_is_absent(x) || bf_lane_is_absent(y))
 	{
@@ -317,22 +375,14 @@ bfi_compute_numeric(BfArena *a, BfiNode *node, const BfiTextCall *call, BfError 
 		rows[w] = node->rows[w] & node->room.valid[w];
 	}
 	node->lane.valid = x->valid != NULL || y->valid != NULL ? node->room.valid : NULL;
-	BF_TRY(make_room(a, node, call, rows, &room, err));
-	memset(node->room.data, 0, (size_t) n * bf_lane_value_bytes(node->expr.kind));
-	for (int32_t w = 0; w < bf_lane_words(n); w++)
-		for (uint64_t left = rows[w]; left != 0; left &= left - 1)
-		{
-			const int32_t row = w * 64 + __builtin_ctzll(left);
-			bool done = true;
-
-			if (before >= 0 && is_same_value(x, row, before) && is_same_value(y, row, before))
-				repeat_result(node, row, before);
-			else if (!compute_row(node, x, y, row, &last, &room))
-				BF_TRY(try_long_row(node, x, y, row, &done, err));
-			if (!done && bfi_gives_up(node, row))
-				BF_FAIL(err, BF_ERR_VALUE, "a numeric is too long");
-			before = done ? row : -1;
-		}
+	if (x->codes != NULL && x->n_entries > 0 && x->n_entries <= n / ROWS_PER_ENTRY &&
+		(y == x || call->constants))
+		BF_TRY(compute_entries(a, node, call, &done, err));
+	if (!done)
+		BF_TRY(compute_rows(a, node, call, rows, err));
+	for (int32_t row = -1; !done && (row = bf_bits_next(rows, n, row + 1)) >= 0;)
+		if (bfi_gives_up(node, row))
+			BF_FAIL(err, BF_ERR_VALUE, "a numeric is too long");
 	if (node->expr.kind == BF_LANE_INT)
 		bf_kernels()->bounds(node->room.data, n, &node->lane.low, &node->lane.high);
 	return BF_OK;
