@@ -18,55 +18,6 @@ aligned(size_t n, size_t alignment)
 	return (n + alignment - 1) & ~(alignment - 1);
 }
 
-BfArrayReader
-bf_array_read(const BfArrayLayout *layout, BfView array)
-{
-	const uint32_t dimensions = bf_load32le(array.ptr);
-	const size_t offset = bf_load32le(array.ptr + WORD_BYTES);
-	const size_t head = HEAD_BYTES + (size_t) dimensions * DIMENSION_BYTES;
-	BfArrayReader r = {.layout = layout, .n = dimensions > 0};
-
-	for (uint32_t d = 0; d < dimensions; d++)
-		r.n *= bf_load32le(array.ptr + HEAD_BYTES - WORD_BYTES + d * WORD_BYTES);
-	r.bitmap = offset != 0 ? array.ptr + head - WORD_BYTES : NULL;
-	r.at = array.ptr + (offset != 0 ? offset : head) - WORD_BYTES;
-	return r;
-}
-
-static BfCell
-number_at(const BfArrayLayout *layout, const uint8_t *at)
-{
-	const int shift = 64 - 8 * layout->length;
-	uint64_t bits = 0;
-	float single;
-
-	memcpy(&bits, at, (size_t) layout->length);
-	if (layout->kind == BF_LANE_INT || shift == 0)
-		return (BfCell){.v.i = (int64_t) (bits << shift) >> shift};
-	memcpy(&single, at, sizeof single);
-	return (BfCell){.v.f = single};
-}
-
-static inline BfCell
-next_element(BfArrayReader *r)
-{
-	const int64_t i = r->next++;
-	const uint8_t *at = r->at;
-	uint32_t head = 0;
-	uint32_t bytes = (uint32_t) r->layout->length;
-
-	if (r->bitmap != NULL && (r->bitmap[i / 8] >> i % 8 & 1) == 0)
-		return (BfCell){.is_null = true};
-	if (r->layout->length < 0)
-	{
-		head = (*at & 1) != 0 ? 1 : WORD_BYTES;
-		bytes = head == 1 ? *at >> 1 : bf_load32le(at) >> 2;
-	}
-	r->at += aligned(bytes, (size_t) r->layout->alignment);
-	return r->layout->kind != BF_LANE_BYTES ? number_at(r->layout, at)
-											: (BfCell){.v.view = {at + head, bytes - head}};
-}
-
 void
 bf_array_take(BfArrayReader *r, int32_t n, BfLaneRoom *room, int32_t row)
 {
@@ -74,7 +25,7 @@ bf_array_take(BfArrayReader *r, int32_t n, BfLaneRoom *room, int32_t row)
 
 	for (int32_t i = row; i < row + n; i++)
 	{
-		const BfCell cell = next_element(&own);
+		const BfCell cell = bf_array_next(&own);
 
 		if (cell.is_null)
 			bf_lane_put(room, own.layout->kind, i, cell);
