@@ -4,6 +4,7 @@
 #ifndef BF_JSON_STORED_ORDER_H
 #define BF_JSON_STORED_ORDER_H
 
+#include "base/bytes.h"
 #include "base/json_pick.h"
 
 /*
@@ -12,5 +13,19 @@
  * last is listed. `parts` has room for all of them.
  */
 extern uint32_t bf_json_stored_parts(const BfJsonNode *node, const BfJsonNode **parts);
+
+/* The keys of one object's text, in jsonb's order and each once. */
+typedef struct BfJsonKeys
+{
+	BfBuffer *list;
+	BfBuffer *unescaped;
+} BfJsonKeys;
+
+extern BfStatus bf_json_keys_init(BfArena *a, BfJsonKeys *out, BfError *err) BF_MUST_CHECK;
+/* Lists the keys of a checked text, which is borrowed, and sets *n to their number. */
+extern BfStatus
+bf_json_list_keys(BfJsonKeys *keys, BfView object, int64_t *n, BfError *err) BF_MUST_CHECK;
+/* Returns a key as it is written, with its quotes. */
+extern BfView bf_json_listed_key(const BfJsonKeys *keys, int64_t i);
 
 #endif

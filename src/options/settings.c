@@ -279,8 +279,16 @@ const BfSetting bf_settings[] = {
 	{"bifang.vector_groups", "Runs percentiles, modes and DISTINCT ON on vectors.", NULL,
 	 FLAG(engine.vector_groups, true)},
 	{"bifang.member_columns",
-	 "Reads members of JSON documents from their own columns in data files.", NULL,
-	 FLAG(engine.member_columns, true)},
+	 "Reads members of JSON documents, and numerics without a precision, from their own columns in "
+	 "data files.",
+	 NULL, FLAG(engine.member_columns, true)},
+	{"bifang.enable_parse_once",
+	 "Lets threads read addresses and intervals, and has other stored texts parsed once for each "
+	 "value.",
+	 NULL, FLAG(engine.enable_parse_once, true)},
+	{"bifang.vector_random", "Lets scans draw the numbers of random() on vectors.",
+	 "After setseed(), they differ from the numbers that the server would draw.",
+	 FLAG(engine.vector_random, true)},
 	{"bifang.vector_filters",
 	 "Tests conditions with arithmetic, several columns or patterns on vectors.", NULL,
 	 FLAG(engine.vector_filters, true)},

@@ -57,6 +57,8 @@ typedef struct BfEngineSettings
 	bool subquery_joins;
 	bool enable_run_constants;
 	bool member_columns;
+	bool enable_parse_once;
+	bool vector_random;
 	bool vector_filters;
 	bool join_filters;
 	bool top_n;

@@ -68,6 +68,8 @@ bf_feed_load(BfFeed *f, const BfBatch *b, int32_t input)
 
 	if (v != NULL && rule->members != NULL)
 		return bfi_feed_members(f, input, v);
+	if (v != NULL && rule->bytes == BF_FEED_NUMERIC && bf_is_member_vector(v))
+		return bfi_feed_make(f, input, v);
 	if (v == NULL || !bf_feed_takes(rule, v->type) ||
 		(v->form == BF_VEC_DICT && v->storage != BF_STORE_VIEW))
 		return false;

@@ -9,6 +9,7 @@
 
 #include "engine/compute/expr.h"
 #include "engine/compute/array.h"
+#include "engine/compute/parse_values.h"
 #include "json/members.h"
 
 /* What bytes must be. Texts have no zero byte. */
@@ -18,7 +19,8 @@ typedef enum BfFeedBytes
 	BF_FEED_ASCII,
 	BF_FEED_UTF8,
 	BF_FEED_JSON,	 /* in UTF-8 */
-	BF_FEED_NUMERIC, /* they are made of decimals or of their texts (numeric.h) */
+	BF_FEED_NUMERIC, /* they are made of decimals, their texts or member vectors (numeric.h) */
+	BF_FEED_PARSED,	 /* they are made of texts (parse_values.h) */
 	BF_FEED_ARRAY	 /* they are made of lists (array.h) */
 } BfFeedBytes;
 
@@ -38,9 +40,14 @@ typedef struct BfFeedRule
 	bool
 		overflows; /* INT: the next input is its overflow lane (numeric.h), and is loaded with it */
 	BfArrayLayout array;
+	BfValueParser parse;
+	bool by_text; /* what the host makes of a text of this column depends on nothing else */
+	bool draws;	  /* the input is no column, but has random FLOATs, whose seed is `plus` */
 	const BfMemberTree *members; /* the input is a member lane (json.h) of this tree; else NULL */
 	int32_t follows; /* the input is loaded with the one that is so many places before it */
 } BfFeedRule;
+
+typedef struct BfFeedNumbers BfFeedNumbers;
 
 typedef struct BfFeedInput
 {
@@ -54,6 +61,7 @@ typedef struct BfFeedInput
 	BfArena *made;	 /* of bytes that the feed has made; NULL before the first */
 	BfView *entries; /* made of the dictionary */
 	BfBuffer *arrays;
+	BfFeedNumbers *numbers; /* NULL before the first member vector of numerics */
 	BfMemberPicker *picker; /* NULL before the first texts */
 } BfFeedInput;
 

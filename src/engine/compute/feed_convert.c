@@ -1,11 +1,12 @@
 /*
- * engine/compute/feed_convert.c: lanes of numerics and arrays, which a feed makes; see feed.h.
+ * engine/compute/feed_convert.c: lanes of numerics, parsed values and arrays, which a feed makes;
+ * see feed.h.
  *
  * Any failure declines the batch, also a lack of memory. The caller then converts it in another
  * way.
  */
 #include "engine/compute/feed_internal.h"
-#include "engine/compute/numeric.h"
+#include "engine/compute/numeric_small.h"
 #include "kernels/kernels.h"
 
 /* Larger arrays are left to the caller, which bounds a batch's bytes. */
@@ -34,29 +35,48 @@ decimal_at(const BfVector *v, int32_t row, BfDecimal *out)
 }
 
 static uint8_t *
-room_for_numerics(BfFeedInput *in, int32_t n)
+room_for_values(BfFeedInput *in, int32_t n)
 {
+	_Static_assert(BF_PARSED_BYTES_MAX <= BF_NUMERIC_BYTES, "a numeric is the longest value");
 	bf_arena_reset(in->made);
 	in->dict = NULL;
 	return bf_arena_alloc_array(in->made, (size_t) n, BF_NUMERIC_BYTES + sizeof(BfView));
+}
+
+/* Returns false if the value is one for the server. */
+static inline bool
+make_value(const BfFeedRule *rule, const BfVector *v, int32_t row, uint8_t *room, BfView *out)
+{
+	BfDecimal d;
+
+	if (rule->parse != NULL)
+	{
+		*out = (BfView){room, rule->parse(v->data.view[row], room)};
+		return out->len > 0;
+	}
+	if (!decimal_at(v, row, &d))
+		return false;
+	*out = d.value == (int64_t) d.value
+			   ? bfi_small_encode((BfiSmall){(int64_t) d.value, d.scale}, room)
+			   : bf_numeric_encode(d, room);
+	return true;
 }
 
 /* Each entry is converted once. */
 static bool
 make_entries(BfFeedInput *in, const BfVector *v)
 {
-	uint8_t *room = room_for_numerics(in, v->dict->n);
-	BfDecimal d;
+	uint8_t *room = room_for_values(in, v->dict->n);
 
 	if (room == NULL)
 		return false;
 	in->entries = (BfView *) (void *) room;
 	room += (size_t) v->dict->n * sizeof(BfView);
-	for (int32_t i = 0; i < v->dict->n; room += in->entries[i++].len)
+	in->dict_plain = true;
+	for (int32_t i = 0; in->dict_plain && i < v->dict->n; i++)
 	{
-		if (!decimal_at(v->dict, i, &d))
-			return false;
-		in->entries[i] = bf_numeric_encode(d, room);
+		in->dict_plain = make_value(&in->rule, v->dict, i, room, &in->entries[i]);
+		room += in->dict_plain ? in->entries[i].len : 0;
 	}
 	in->dict = v->dict;
 	in->dict_epoch = v->dict_epoch;
@@ -65,40 +85,37 @@ make_entries(BfFeedInput *in, const BfVector *v)
 }
 
 static bool
-make_numerics(BfFeed *f, BfFeedInput *in, const BfVector *v, BfLane *out)
+make_values(BfFeed *f, BfFeedInput *in, const BfVector *v, BfLane *out)
 {
+	BfView *views = in->room.data;
 	uint8_t *room;
 
 	if (v->form == BF_VEC_DICT)
 	{
 		if (((in->dict != v->dict || in->dict_epoch != v->dict_epoch) && !make_entries(in, v)) ||
-			!bf_lane_of_vector(v, f->list, f->n, 0, &in->room, out))
+			!in->dict_plain || !bf_lane_of_vector(v, f->list, f->n, 0, &in->room, out))
 			return false;
 		out->data.views = in->entries;
 		out->epoch = in->epoch;
 		return true;
 	}
-	room = room_for_numerics(in, f->n);
-	for (int32_t i = 0; room != NULL && i < f->n; i++)
-	{
-		BfCell cell = {.is_null = !counts(f, v, i)};
-		BfDecimal d = {0};
-
-		if (!cell.is_null && !decimal_at(v, row_of(f, v, i), &d))
+	room = room_for_values(in, f->n);
+	if (room == NULL)
+		return false;
+	memset(in->room.valid, 0xff, sizeof in->room.valid);
+	for (int32_t i = 0; i < f->n; room += views[i++].len)
+		if (!counts(f, v, i))
+			bf_lane_put(&in->room, BF_LANE_BYTES, i, (BfCell){.is_null = true});
+		else if (!make_value(&in->rule, v, row_of(f, v, i), room, &views[i]))
 			return false;
-		if (!cell.is_null)
-			cell.v.view = bf_numeric_encode(d, room);
-		room += cell.v.view.len;
-		bf_lane_put(&in->room, BF_LANE_BYTES, i, cell);
-	}
 	*out = bf_lane_close(&in->room, BF_LANE_BYTES, f->n);
-	return room != NULL;
+	return true;
 }
 
 static bool
 make_overflows(BfFeed *f, BfFeedInput *in, const BfVector *v, BfLane *out)
 {
-	uint8_t *room = room_for_numerics(in, f->n);
+	uint8_t *room = room_for_values(in, f->n);
 
 	for (int32_t i = 0; room != NULL && i < f->n; i++)
 	{
@@ -122,12 +139,13 @@ make_overflows(BfFeed *f, BfFeedInput *in, const BfVector *v, BfLane *out)
 	return room != NULL;
 }
 
-/* The elements are texts, or numbers that need no conversion. */
+/* The elements are texts, UUIDs, or numbers that need no conversion. */
 static bool
 has_plain_items(const BfFeedRule *rule, const BfVector *items)
 {
 	const BfArrayLayout *a = &rule->array;
-	const BfKind wanted = a->kind == BF_LANE_BYTES	 ? BF_KIND_STRING
+	const BfKind wanted = a->length < 0				 ? BF_KIND_STRING
+						  : a->kind == BF_LANE_BYTES ? BF_KIND_UUID
 						  : a->kind == BF_LANE_FLOAT ? BF_KIND_FLOAT64
 						  : a->length == 8			 ? BF_KIND_INT64
 													 : BF_KIND_INT32;
@@ -149,7 +167,30 @@ make_texts(const BfArrayLayout *layout, const BfView *texts, int32_t n, BfBuffer
 	return true;
 }
 
-static bool
+static inline bool
+make_numbers(const BfArrayLayout *layout, const uint8_t *numbers, int32_t n, BfBuffer *to)
+{
+	const size_t bytes = (size_t) n * (size_t) layout->length;
+	BfError err;
+
+	if (to->cap - to->len < BF_ARRAY_HEAD_BYTES_MAX + bytes &&
+		bf_buffer_reserve(to, BF_ARRAY_HEAD_BYTES_MAX + bytes, &err) != BF_OK)
+		return false;
+	to->len += bf_array_put_head(layout, n, to->data + to->len);
+	if (n > 0)
+		memcpy(to->data + to->len, numbers, bytes);
+	to->len += bytes;
+	return true;
+}
+
+static inline bool
+is_element(const BfArrayLayout *layout, BfView bytes)
+{
+	return layout->length < 0 ? bf_kernels()->is_text(bytes.ptr, bytes.len)
+							  : bytes.len == (uint32_t) layout->length;
+}
+
+static inline bool
 make_array(BfFeedInput *in, const BfVector *v, int32_t row, BfBuffer *to)
 {
 	const BfVector *items = v->children;
@@ -161,8 +202,12 @@ make_array(BfFeedInput *in, const BfVector *v, int32_t row, BfBuffer *to)
 
 	bf_vector_items(v, row, &first, &end);
 	has_nulls = items->validity != NULL && bf_array_has_nulls(items->validity, first, end);
-	if (items->storage == BF_STORE_VIEW && !has_nulls)
+	if (in->rule.array.length < 0 && !has_nulls)
 		return make_texts(&in->rule.array, items->data.view + first, end - first, to);
+	if (items->storage != BF_STORE_VIEW && !has_nulls)
+		return make_numbers(&in->rule.array,
+							items->data.u8 + (size_t) first * (size_t) in->rule.array.length,
+							end - first, to);
 	if (bf_array_begin(&w, &in->rule.array, end - first, has_nulls, to, &err) != BF_OK)
 		return false;
 	for (int32_t i = first; i < end; i++)
@@ -176,7 +221,7 @@ make_array(BfFeedInput *in, const BfVector *v, int32_t row, BfBuffer *to)
 		else
 			memcpy(&cell.v.i, items->data.i64 + i, sizeof cell.v.i);
 		if ((items->storage == BF_STORE_VIEW && !cell.is_null &&
-			 !bf_kernels()->is_text(cell.v.view.ptr, cell.v.view.len)) ||
+			 !is_element(&in->rule.array, cell.v.view)) ||
 			bf_array_add(&w, cell, &err) != BF_OK)
 			return false;
 	}
@@ -221,7 +266,9 @@ bfi_feed_make(BfFeed *f, int32_t input, const BfVector *v)
 		(bf_buffer_new(f->arena, ARRAYS_BYTES_MAX, &in->arrays, &err) != BF_OK ||
 		 bf_arena_child(f->arena, "numerics", SIZE_MAX, &in->made, &err) != BF_OK))
 		return false;
-	return (in->rule.overflows					? make_overflows
-			: in->rule.bytes == BF_FEED_NUMERIC ? make_numerics
-												: make_arrays)(f, in, v, &f->lanes[input]);
+	if (bf_is_member_vector(v))
+		return bfi_feed_numbers(f, input, v);
+	return (in->rule.overflows				  ? make_overflows
+			: in->rule.bytes == BF_FEED_ARRAY ? make_arrays
+											  : make_values)(f, in, v, &f->lanes[input]);
 }

@@ -23,6 +23,9 @@ extern bool bfi_feed_take(BfFeed *f, int32_t input, const BfVector *v);
  * or JSON texts. Returns false if PostgreSQL must convert the batch.
  */
 extern bool bfi_feed_members(BfFeed *f, int32_t first, const BfVector *v);
+/* Loads `input` with the numerics in the parts of a member vector that has only node 0. */
+extern bool bfi_feed_numbers(BfFeed *f, int32_t input, const BfVector *v);
+
 extern bool bfi_feed_are_texts(const BfFeedRule *rule, const BfView *texts, int32_t n);
 
 #endif

@@ -4,6 +4,7 @@
 #include "engine/operator/scan.h"
 
 #include "base/owner.h"
+#include "engine/operator/known_texts.h"
 #include "engine/pipeline/engine.h"
 
 typedef struct Scan
@@ -13,6 +14,7 @@ typedef struct Scan
 	int32_t *outputs;		 /* 0, 1, 2 and so on */
 	const BfFeedRule *rules; /* of the run, as is the next */
 	int64_t n_tasks;
+	int64_t tasks_before; /* of earlier runs */
 } Scan;
 
 typedef struct State
@@ -21,8 +23,9 @@ typedef struct State
 	const Scan *scan;
 	BfFeed *feed;
 	BfEvaluator *evaluator;
-	BfArena *bytes; /* of converted values */
-	bool *loaded;	/* by input */
+	BfArena *bytes;		   /* of converted values */
+	bool *loaded;		   /* by input */
+	BfiKnownTexts **known; /* by input; NULL until it is needed */
 	BfTask *task;
 	const BfBatch *batch;				 /* the reader's */
 	uint64_t pending[BF_VALIDITY_WORDS]; /* its rows that are still to be given */
@@ -39,6 +42,7 @@ start(BfOperator *op, BfError *err)
 {
 	Scan *scan = (Scan *) op;
 
+	scan->tasks_before = scan->n_tasks;
 	return scan->how.supply->start(scan->how.supply, op->filters, op->n_filters, &scan->rules, err);
 }
 
@@ -61,6 +65,7 @@ begin(BfOperator *op, BfState *state, BfError *err)
 
 	s->scan = scan;
 	BF_NEW(state->arena, s->loaded, scan->how.inputs.n_lanes, err);
+	BF_NEW(state->arena, s->known, scan->how.inputs.n_lanes, err);
 	BF_TRY(bf_arena_child(state->arena, "converted values", SIZE_MAX, &s->bytes, err));
 	if (scan->how.test.has_condition)
 		BF_TRY(bf_evaluator_new(state->arena, &scan->how.test, &op->count, &s->evaluator, err));
@@ -96,15 +101,72 @@ compact(State *s)
 typedef struct Request
 {
 	BfScanSupply *supply;
-	BfScanConversion conversion;
+	BfScanConversion *conversion;
 } Request;
 
 static BfStatus
 convert_on_owner(void *arg, BfError *err)
 {
-	Request *r = arg;
+	const Request *r = arg;
 
-	return r->supply->convert(r->supply, &r->conversion, err);
+	return r->supply->convert(r->supply, r->conversion, err);
+}
+
+static BfStatus
+ask_host(void *supply, BfScanConversion *c, BfError *err)
+{
+	return bf_owner_call(convert_on_owner, &(Request){supply, c}, err);
+}
+
+static BfStatus
+convert(State *s, int32_t input, BfError *err)
+{
+	BfScanConversion c = {s->task->data, &s->narrowed, s->feed, input, s->bytes, false};
+	const BfFeedRule *rule = &s->scan->rules[input];
+	BfScanSupply *supply = s->scan->how.supply;
+
+	if (rule->by_text && s->known[input] == NULL)
+		BF_TRY(bfi_known_texts_new(s->state.arena, rule, &s->known[input], err));
+	if (rule->by_text)
+		BF_TRY(bfi_known_texts_load(s->known[input], &c, ask_host, supply, &s->loaded[input], err));
+	if (!s->loaded[input])
+		BF_TRY(ask_host(supply, &c, err));
+	s->loaded[input] = true;
+	s->too_large = c.too_large;
+	return BF_OK;
+}
+
+static inline uint64_t
+scramble(uint64_t x)
+{
+	x = (x ^ x >> 30) * UINT64_C(0xbf58476d1ce4e5b9);
+	x = (x ^ x >> 27) * UINT64_C(0x94d049bb133111eb);
+	return x ^ x >> 31;
+}
+
+/* A row's number depends only on the seed and the row's place, and so not on the threads. */
+static bool
+draw(State *s, int32_t input)
+{
+	const BfScanSplit *split = s->task->data;
+	const BfFeed *f = s->feed;
+	const bool in_file = s->batch->first_row >= 0;
+	const uint64_t first = (uint64_t) (in_file ? s->batch->first_row : split->rows_before);
+	const uint64_t seed = scramble(
+		(uint64_t) s->scan->rules[input].plus +
+		scramble(in_file ? split->identity : (uint64_t) (s->task->number - s->scan->tasks_before)));
+	double *numbers = f->inputs[input].room.data;
+
+	for (int32_t i = 0; i < f->n; i++)
+	{
+		const uint64_t row = first + (f->list != NULL ? f->list[i] : (uint64_t) i);
+
+		numbers[i] =
+			(double) (int64_t) (scramble(seed + row * UINT64_C(0x9e3779b97f4a7c15)) >> 12) *
+			0x1p-52;
+	}
+	f->lanes[input] = (BfLane){BF_LANE_FLOAT, .data.floats = numbers};
+	return true;
 }
 
 /* The host converts only rows that count, since a value may be an error. */
@@ -117,10 +179,12 @@ load(State *s, const int32_t *inputs, int32_t n, BfError *err)
 	{
 		const int32_t input = inputs[i] - s->scan->rules[inputs[i]].follows -
 							  (inputs[i] > 0 && s->scan->rules[inputs[i] - 1].overflows);
-		Request r = {s->scan->how.supply,
-					 {s->task->data, &s->narrowed, s->feed, input, s->bytes, false}};
 
-		if (s->loaded[input] || (s->loaded[input] = bf_feed_load(s->feed, &s->narrowed, input)))
+		if (!s->loaded[input])
+			s->loaded[input] = s->scan->rules[input].draws
+								   ? draw(s, input)
+								   : bf_feed_load(s->feed, &s->narrowed, input);
+		if (s->loaded[input])
 			continue;
 		if (s->chunk.n_selected < s->chunk.n)
 		{
@@ -128,9 +192,7 @@ load(State *s, const int32_t *inputs, int32_t n, BfError *err)
 			i = -1;
 			continue;
 		}
-		BF_TRY(bf_owner_call(convert_on_owner, &r, err));
-		s->loaded[input] = true;
-		s->too_large = r.conversion.too_large;
+		BF_TRY(convert(s, input, err));
 	}
 	return BF_OK;
 }
@@ -208,6 +270,8 @@ read_batch(State *s, BfError *err)
 	BF_TRY(split->reader->next(split->reader, &s->batch, err));
 	if (s->batch == NULL)
 		return BF_OK;
+	split->rows_before = split->rows;
+	split->rows += s->batch->n_rows;
 	if (s->batch->n_unseen > 0 && s->scan->how.unseen != NULL)
 		count_unseen(s->scan, s->batch);
 	s->state.rows += s->batch->n_unseen;

@@ -16,6 +16,10 @@
 typedef struct BfScanSplit
 {
 	BfReader *reader;
+	uint64_t identity; /* a hash of the file's name */
+	/* The scan counts the rows of all batches so far, and of those before the last one. */
+	int64_t rows;
+	int64_t rows_before;
 } BfScanSplit;
 
 /*

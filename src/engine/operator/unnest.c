@@ -6,6 +6,7 @@
 #include "base/owner.h"
 #include "engine/compute/columns.h"
 #include "engine/pipeline/engine.h"
+#include "json/stored_order.h"
 #include "json/walk.h"
 
 typedef struct Unnest
@@ -22,8 +23,9 @@ typedef struct State
 	int32_t row;
 	BfArrayReader elements; /* of that row; of a count only `next` and `n` */
 	BfJsonWalk walk;		/* of a JSON array, of which `elements` has only `next` */
+	BfJsonKeys keys;		/* of a JSON object, of which `elements` has `next` and `n` */
 	BfView value;			/* of that row */
-	bool is_stuck;			/* the row is no JSON array */
+	bool is_stuck;			/* the row has another JSON type */
 	BfFetcher out;
 } State;
 
@@ -32,6 +34,7 @@ begin(BfOperator *op, BfState *state, BfError *err)
 {
 	State *s = (State *) state;
 
+	BF_TRY(bf_json_keys_init(state->arena, &s->keys, err));
 	BF_TRY(bf_fetcher_init(state->arena, op->shape.n_lanes, &s->out, err));
 	for (int32_t i = ((Unnest *) op)->how.n_kept; i < op->shape.n_lanes; i++)
 		BF_TRY(bf_lane_room(state->arena, op->shape.kinds[i], &s->out.rooms[i], err));
@@ -99,27 +102,44 @@ take_elements(const Unnest *u, State *s, uint16_t *list)
 	return n;
 }
 
-/* Returns false if the chunk has no further row, or if that is no array. */
+/* Returns false if the chunk has no further row, or if that has another JSON type. */
 static bool
 enter_next_json(const Unnest *u, State *s)
 {
 	const BfLane *lane = &s->input->lanes[u->how.lane];
 
 	s->row = bf_bits_next(s->input->rows, s->input->n, s->row + 1);
-	s->elements.next = 0;
+	s->elements.next = s->elements.n = 0;
 	s->walk = (BfJsonWalk){NULL, NULL, false};
 	if (s->row < 0 || !bf_valid(lane->valid, s->row))
 		return s->row >= 0;
 	s->value = bf_lane_view(lane, s->row);
-	s->is_stuck = bf_json_kind(s->value) != BF_JSON_ARRAY;
+	s->is_stuck = bf_json_kind(s->value) != (u->how.of_keys ? BF_JSON_OBJECT : BF_JSON_ARRAY);
 	if (!s->is_stuck)
 		s->walk = bf_json_walk(s->value);
 	return !s->is_stuck;
 }
 
+static BfStatus
+next_json_element(const Unnest *u, State *s, BfView *out, bool *found, BfError *err)
+{
+	if (!u->how.of_keys)
+	{
+		*found = s->walk.at != NULL && bf_json_next(&s->walk, NULL, out);
+		return BF_OK;
+	}
+	if (s->walk.at != NULL)
+		BF_TRY(bf_json_list_keys(&s->keys, s->value, &s->elements.n, err));
+	s->walk.at = NULL;
+	*found = s->elements.next < s->elements.n;
+	if (*found)
+		*out = bf_json_listed_key(&s->keys, s->elements.next);
+	return BF_OK;
+}
+
 /* The same as take_elements, for JSON. Number 0 stands for the row of an empty array. */
-static int32_t
-take_json_elements(const Unnest *u, State *s, uint16_t *list)
+static BfStatus
+take_json_elements(const Unnest *u, State *s, uint16_t *list, int32_t *n_listed, BfError *err)
 {
 	BfLaneRoom *rooms = &s->out.rooms[u->how.n_kept];
 	int64_t *numbers = rooms[0].data;
@@ -129,8 +149,9 @@ take_json_elements(const Unnest *u, State *s, uint16_t *list)
 	memset(rooms[0].valid, 0xff, sizeof rooms[0].valid);
 	for (bool is_new = false; n < BF_BATCH_ROWS;)
 	{
-		const bool found = s->walk.at != NULL && bf_json_next(&s->walk, NULL, &elements[n]);
+		bool found;
 
+		BF_TRY(next_json_element(u, s, &elements[n], &found, err));
 		if (found || (is_new && u->how.keeps_empty))
 		{
 			numbers[n] = found ? ++s->elements.next : 0;
@@ -146,7 +167,8 @@ take_json_elements(const Unnest *u, State *s, uint16_t *list)
 			break;
 	}
 	memcpy(rooms[1].valid, rooms[0].valid, sizeof rooms[1].valid);
-	return n;
+	*n_listed = n;
+	return BF_OK;
 }
 
 typedef struct Refusal
@@ -163,7 +185,7 @@ refuse(void *refusal, BfError *err)
 	return r->function->call(r->function, &r->value, &(BfCell){0}, err);
 }
 
-/* A value that is no array fails after the rows before it. */
+/* A value of another JSON type fails after the rows before it. */
 static BfStatus
 next(BfOperator *op, BfState *state, BfTask *task, const BfChunk **out, BfError *err)
 {
@@ -182,7 +204,10 @@ next(BfOperator *op, BfState *state, BfTask *task, const BfChunk **out, BfError 
 		s->input = *out;
 		s->row = -1;
 	}
-	n = (u->how.refuse_json != NULL ? take_json_elements : take_elements)(u, s, list);
+	if (u->how.refuse_json != NULL)
+		BF_TRY(take_json_elements(u, s, list, &n, err));
+	else
+		n = take_elements(u, s, list);
 	for (int32_t i = 0; n > 0 && i < op->shape.n_lanes; i++)
 		if (i < u->how.n_kept)
 			BF_TRY(bf_lane_gather(state->arena, &s->input->lanes[i], list, n, &s->out.rooms[i],

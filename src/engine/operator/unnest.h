@@ -20,6 +20,8 @@ typedef struct BfUnnesting
 	 * arrays and their elements are JSON texts as in json/walk.h.
 	 */
 	BfFunction *refuse_json;
+	bool
+		of_keys; /* with refuse_json: the values must be objects, and their keys are the elements */
 	bool keeps_empty; /* true to output a row without elements once, with NULLs */
 } BfUnnesting;
 

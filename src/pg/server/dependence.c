@@ -13,6 +13,8 @@
 
 #include "pg/server/built_in.h"
 #include "pg/server/lists.h"
+#include "pg/server/settings.h"
+#include "pg/server/version.h"
 
 #define NODES_EXPECTED 16
 
@@ -137,6 +139,7 @@ bifang_dependence_add(BifangDependence *to, BifangDependence more)
 {
 	to->params = bms_add_members(to->params, more.params);
 	to->is_volatile |= more.is_volatile;
+	to->has_effects |= more.has_effects;
 	to->subplans = bms_add_members(to->subplans, more.subplans);
 	to->has_volatile_init_plan |= more.has_volatile_init_plan;
 	to->rehashes |= more.rehashes;
@@ -162,6 +165,8 @@ note_function(Oid function, void *arg)
 	const char volatility = func_volatile(function);
 
 	found->is_volatile |= volatility == PROVOLATILE_VOLATILE;
+	found->has_effects |= volatility == PROVOLATILE_VOLATILE &&
+						  (function != BIFANG_F_RANDOM || !bifang_vector_random);
 	found->reads_settings |= volatility == PROVOLATILE_STABLE;
 	found->sets_settings |= function == F_SET_CONFIG;
 	found->may_set_settings |=
@@ -197,6 +202,7 @@ walk(Node *node, Walk *w)
 	if (IsA(node, Param) && ((const Param *) node)->paramkind == PARAM_EXEC)
 		w->found.params = bms_add_member(w->found.params, ((const Param *) node)->paramid);
 	w->found.is_volatile |= IsA(node, NextValueExpr);
+	w->found.has_effects |= IsA(node, NextValueExpr);
 	w->found.reads_settings |= IsA(node, SQLValueFunction);
 	w->found.wants_guard |= bifang_is_often_guarded(node);
 	(void) check_functions_in_node(node, note_function, &w->found);
@@ -218,6 +224,7 @@ of_plan(BifangDependences *all, const Plan *plan)
 	BifangDependence d = bifang_expression_dependence(all, bifang_plan_expressions(plan));
 
 	d.is_volatile |= IsA(plan, ModifyTable) || IsA(plan, LockRows);
+	d.has_effects |= IsA(plan, ModifyTable) || IsA(plan, LockRows);
 	if (IsA(plan, CteScan))
 		bifang_dependence_add(&d, of_subplan(all, ((const CteScan *) plan)->ctePlanId));
 	bifang_foreach (Plan *, child, bifang_plan_children(unconstify(Plan *, plan)))
@@ -227,7 +234,7 @@ of_plan(BifangDependences *all, const Plan *plan)
 		BifangDependence once = of_subplan(all, init->plan_id);
 
 		once.has_volatile_init_plan |= once.is_volatile;
-		once.is_volatile = false;
+		once.is_volatile = once.has_effects = false;
 		bifang_dependence_add(&d, once);
 	}
 	d.params = bms_add_members(bms_del_members(d.params, params_set_by(plan)), plan->extParam);

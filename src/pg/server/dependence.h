@@ -18,6 +18,7 @@ typedef struct BifangDependence
 	Bitmapset *params;	 /* executor parameters that are set outside the plan or expression */
 	Bitmapset *subplans; /* plan ids of all subplans that can run */
 	bool is_volatile;	 /* a volatile function is called, or rows are changed or locked */
+	bool has_effects;	 /* likewise, but random() does not count */
 	bool has_volatile_init_plan;
 	bool rehashes; /* there is a hashed subquery with parameters */
 	/* An expression can fail for ordinary values (bifang_is_often_guarded). */

@@ -29,6 +29,8 @@ extern BfSettings bifang_settings;
 #define bifang_subquery_joins (bifang_settings.engine.subquery_joins)
 #define bifang_enable_run_constants (bifang_settings.engine.enable_run_constants)
 #define bifang_member_columns (bifang_settings.engine.member_columns)
+#define bifang_enable_parse_once (bifang_settings.engine.enable_parse_once)
+#define bifang_vector_random (bifang_settings.engine.vector_random)
 #define bifang_vector_filters (bifang_settings.engine.vector_filters)
 #define bifang_join_filters (bifang_settings.engine.join_filters)
 #define bifang_top_n (bifang_settings.engine.top_n)

@@ -12,6 +12,8 @@
 #include "mb/pg_wchar.h"
 #include "utils/memutils.h"
 
+#include "pg/server/settings.h"
+
 #include "pg/server/error.h"
 #include "utils/lsyscache.h"
 
@@ -72,12 +74,28 @@ static void
 take_lists(Oid type, int32 typmod, BfFeedRule *rule)
 {
 	if (type != INT4ARRAYOID && type != INT8ARRAYOID && type != FLOAT8ARRAYOID &&
+		type != UUIDARRAYOID &&
 		!((type == TEXTARRAYOID || type == VARCHARARRAYOID) && typmod < 0 &&
 		  GetDatabaseEncoding() == PG_UTF8))
 		return;
 	rule->kinds = KIND(LIST);
 	rule->bytes = BF_FEED_ARRAY;
 	rule->array = bifang_array_layout(get_element_type(type));
+}
+
+/* An interval with a precision would be rounded. */
+static void
+take_texts(Oid type, int32 typmod, BfFeedRule *rule)
+{
+	rule->parse = type == INETOID					  ? bf_parse_inet
+				  : type == CIDROID					  ? bf_parse_cidr
+				  : type == MACADDROID				  ? bf_parse_macaddr
+				  : type == INTERVALOID && typmod < 0 ? bf_parse_interval
+													  : NULL;
+	if (rule->parse == NULL)
+		return;
+	rule->kinds = KIND(STRING);
+	rule->bytes = BF_FEED_PARSED;
 }
 
 BfFeedRule
@@ -91,6 +109,10 @@ bifang_lane_rule(const BifangColumn *c)
 	else
 		rule.precision_max = (c->typmod - VARHDRSZ) >> 16;
 	take_lists(form.type, c->typmod, &rule);
+	if (bifang_enable_parse_once)
+		take_texts(form.type, c->typmod, &rule);
+	rule.by_text = bifang_enable_parse_once && c->vector >= 0 && !bifang_form_is_scaled(&form) &&
+				   form.type != JSONBOID;
 	if (form.type == JSONOID && GetDatabaseEncoding() == PG_UTF8)
 		rule =
 			(BfFeedRule){KIND(STRING) | KIND(JSON), .bytes = BF_FEED_JSON, .kind = BF_LANE_BYTES};

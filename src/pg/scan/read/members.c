@@ -8,11 +8,18 @@
 #include "utils/builtins.h"
 
 #include "json/member_tree.h"
+#include "pg/expr/json/use.h"
 
 static int
 compare_names(const ListCell *a, const ListCell *b)
 {
 	return strcmp(strVal(lfirst(a)), strVal(lfirst(b)));
+}
+
+static bool
+wants_text(const List *paths)
+{
+	return list_member(paths, bifang_json_path_of_text());
 }
 
 /* The names are sorted, so that all partitions of a table have equal trees. */
@@ -23,7 +30,7 @@ bifang_members_of(List *paths)
 	List *names = NIL;
 	ListCell *lc;
 
-	if (paths == NIL || list_member_ptr(paths, NIL))
+	if (paths == NIL || list_member_ptr(paths, NIL) || wants_text(paths))
 		return m;
 	foreach (lc, paths)
 		if (IsA(linitial(lfirst(lc)), String))
@@ -47,11 +54,22 @@ bifang_members_of(List *paths)
 }
 
 const BfMemberTree *
+bifang_whole_member_tree(void)
+{
+	static BfMemberNode root = {.parent = -1, .n_nodes = 1, .whole = true};
+	static const BfMemberTree tree = {1, &root};
+
+	return &tree;
+}
+
+const BfMemberTree *
 bifang_member_tree(List *paths)
 {
 	const BfMembers m = bifang_members_of(paths);
 	BfMemberTree *tree;
 
+	if (wants_text(paths) && GetDatabaseEncoding() == PG_UTF8)
+		return bifang_whole_member_tree();
 	if ((m.n == 0 && !m.is_shallow) || GetDatabaseEncoding() != PG_UTF8)
 		return NULL;
 	tree = palloc(sizeof *tree);

@@ -127,6 +127,10 @@ extern void bifang_scan_read_as(BifangScan *s, Oid userid);
 extern void bifang_scan_want_members(BifangScan *s, List *paths);
 /* The members at the paths of one jsonb, for lanes. Returns NULL if lanes cannot take them. */
 extern const BfMemberTree *bifang_member_tree(List *paths);
+/* Returns the tree whose only node is the whole document. */
+extern const BfMemberTree *bifang_whole_member_tree(void);
+/* Lets a numeric without a precision come as a member vector, if a file has its parts. */
+extern void bifang_scan_want_numbers(BifangScan *s, BifangColumn *c);
 /* Values have the base types of domains, whose constraints are not checked. */
 extern void bifang_scan_want_base_types(BifangScan *s);
 /* Slices say which rows they are of (ctid.h). */

@@ -184,6 +184,13 @@ bifang_scan_want_members(BifangScan *s, List *paths)
 }
 
 void
+bifang_scan_want_numbers(BifangScan *s, BifangColumn *c)
+{
+	if (!s->cols.bound && c->typid == NUMERICOID && c->typmod < 0 && !c->is_literal)
+		c->tree = bifang_whole_member_tree();
+}
+
+void
 bifang_scan_want_base_types(BifangScan *s)
 {
 	for (BifangColumn *c = s->cols.list; c < s->cols.list + s->cols.n; c++)
@@ -230,7 +237,8 @@ bifang_scan_narrow_schema(const BifangScan *s, const BfSchema *all)
 		}
 		field = &narrow->fields[c->kind == BIFANG_FROM_FIELD ? c->number : c->vector];
 		BIFANG_CALL(bf_members_narrow, a, field, &c->members, show_name);
-		if (bifang_member_columns && bf_type_holds_documents(field->type))
+		if (bifang_member_columns && (c->typid == JSONBOID ? bf_type_holds_documents(field->type)
+														   : field->type.kind == BF_KIND_STRING))
 			field->members = c->tree;
 	}
 	return narrow != NULL ? narrow : all;

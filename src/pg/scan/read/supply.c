@@ -3,12 +3,14 @@
  */
 #include "pg/scan/read/vectors.h"
 
+#include "utils/fmgroids.h"
 #include "utils/memutils.h"
 
 #include "engine/compute/numeric.h"
 #include "pg/scan/read/internal.h"
 #include "pg/server/error.h"
 #include "pg/server/settings.h"
+#include "pg/server/version.h"
 
 #define SPLITS_PER_WORKER 4
 /* A table of less than this part of bifang.thread_rows_min is not cut. */
@@ -75,6 +77,13 @@ take_keys(Supply *s, const BfLaneFilter *f)
 	s->scan->pred.keys = lappend(s->scan->pred.keys, keys);
 }
 
+/* The seed comes from random(), so that setseed() repeats it. */
+static int64
+new_seed(void)
+{
+	return bf_float_rank(DatumGetFloat8(OidFunctionCall0(BIFANG_F_RANDOM)));
+}
+
 static void
 plan_run(Supply *s, const BfLaneFilter *filters, int32 n_filters)
 {
@@ -100,6 +109,11 @@ plan_run(Supply *s, const BfLaneFilter *filters, int32 n_filters)
 	(void) bifang_scan_work(scan, s->spec.estate->es_snapshot);
 	for (int32 i = 0; i < s->spec.n_lanes; i++)
 	{
+		if (s->fields[i] != NULL && s->columns[i] == NULL)
+		{
+			s->rules[i] = (BfFeedRule){.kind = BF_LANE_FLOAT, .draws = true, .plus = new_seed()};
+			continue;
+		}
 		if (s->fields[i] != NULL && s->fields[i]->form.members != NULL)
 		{
 			bifang_lane_member_rules(s->columns[i], s->fields[i]->form.members, &s->rules[i]);
@@ -260,6 +274,8 @@ bifang_scan_supply(BifangScan *scan, const BifangSupplySpec *spec)
 
 		s->fields[field->lane] = field;
 		s->columns[field->lane] = list_nth(spec->columns, i);
+		if (s->columns[field->lane] != NULL)
+			bifang_scan_want_numbers(scan, s->columns[field->lane]);
 	}
 	MemoryContextSetParent(scan->cxt, spec->cxt);
 	return &s->core;

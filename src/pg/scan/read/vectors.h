@@ -75,7 +75,7 @@ typedef struct BifangSupplySpec
 	MemoryContext cxt; /* context that outlives the engine's threads, and takes the scan over */
 	EState *estate;
 	BifangScanGroup *group;
-	const List *columns; /* BifangColumn *: the columns to read */
+	const List *columns; /* BifangColumn *: the columns to read; NULL for a call of random() */
 	const List *fields;	 /* BifangField *, one for each column, in consecutive vectors */
 	int32 n_lanes;
 	BifangTopN top;
