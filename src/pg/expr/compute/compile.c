@@ -117,7 +117,9 @@ in_list(BifangCompiler *c, const ScalarArrayOpExpr *e)
 	BifangTerm x;
 	int n;
 
-	if (!IsA(list, Const) || list->constisnull)
+	if (!IsA(list, Const))
+		return bifang_term_in_array(c, e);
+	if (list->constisnull)
 		return BF_EXPR_NONE;
 	array = DatumGetArrayTypeP(list->constvalue);
 	n = ArrayGetNItems(ARR_NDIM(array), ARR_DIMS(array));
@@ -265,6 +267,10 @@ by_function(BifangCompiler *c, Expr *e)
 		t = bifang_term_time_function(c, funcid, args);
 	if (t.expr == BF_EXPR_NONE)
 		t = bifang_term_regex_function(c, e);
+	if (t.expr == BF_EXPR_NONE)
+		t = bifang_term_array_function(c, funcid, args, exprInputCollation((Node *) e));
+	if (t.expr == BF_EXPR_NONE)
+		t = bifang_term_network_function(c, funcid, args);
 	return t;
 }
 
@@ -318,7 +324,8 @@ relabel(BifangCompiler *c, const RelabelType *e)
 	Oid type = bifang_form(e->resulttype, -1).type;
 
 	if ((t.form.type == VARCHAROID && type == TEXTOID) ||
-		(t.form.type == TEXTOID && type == VARCHAROID))
+		(t.form.type == TEXTOID && type == VARCHAROID) ||
+		(t.form.type == CIDROID && type == INETOID))
 		t.form.type = type;
 	return t.form.type == type ? t : BIFANG_NO_TERM;
 }
@@ -331,6 +338,14 @@ parsed(BifangCompiler *c, const CoerceViaIO *e)
 	if (t.expr == BF_EXPR_NONE)
 		t = bifang_term_text_cast(c, e);
 	return t.expr != BF_EXPR_NONE ? t : bifang_term_parsed_time(c, e);
+}
+
+static BifangTerm
+subscript(BifangCompiler *c, const SubscriptingRef *e)
+{
+	const BifangTerm t = bifang_term_regex_element(c, e);
+
+	return t.expr != BF_EXPR_NONE ? t : bifang_term_array_element(c, e);
 }
 
 static BifangTerm
@@ -350,7 +365,7 @@ operations(BifangCompiler *c, const void *e)
 		case T_CoerceViaIO: return parsed(c, e);
 		case T_CaseExpr: return cases(c, e);
 		case T_CoalesceExpr: return coalesce(c, e);
-		case T_SubscriptingRef: return bifang_term_regex_element(c, e);
+		case T_SubscriptingRef: return subscript(c, e);
 		case T_MinMaxExpr: return extreme(c, e);
 		case T_DistinctExpr: return bifang_term_of_truth(c, distinct(c, e));
 		case T_BoolExpr: return bifang_term_of_truth(c, logic(c, e));

@@ -5,6 +5,7 @@
 
 #include "catalog/pg_type.h"
 #include "nodes/nodeFuncs.h"
+#include "utils/array.h"
 #include "utils/datum.h"
 #include "utils/fmgrprotos.h"
 #include "utils/lsyscache.h"
@@ -32,6 +33,7 @@ bifang_form(Oid type, int32 typmod)
 	if (f.type == NUMERICOID)
 		return bifang_form_numeric(typmod < VARHDRSZ ? -1 : (typmod - VARHDRSZ) & 0x7ff);
 	get_typlenbyval(f.type, &f.length, &by_value);
+	f.is_array = f.length == -1 && type_is_array(f.type);
 	f.kind = f.type == FLOAT4OID || f.type == FLOAT8OID ? BF_LANE_FLOAT
 			 : by_value									? BF_LANE_INT
 														: BF_LANE_BYTES;
@@ -44,6 +46,29 @@ text_of_jsonb(Datum d)
 	const char *text = DatumGetCString(DirectFunctionCall1(jsonb_out, d));
 
 	return (BfView){(const uint8 *) text, (uint32) strlen(text)};
+}
+
+/* Equal arrays get equal bytes. They differ if an array has kept the bitmap of NULLs that it lost.
+ */
+static BfView
+view_of_array(Datum d)
+{
+	const BfView bytes = bifang_view_of_varlena(d);
+	ArrayType *old;
+	ArrayType *array;
+	Size head;
+
+	if (bf_array_read(NULL, bytes).bitmap == NULL)
+		return bytes;
+	old = DatumGetArrayTypeP(d);
+	if (array_contains_nulls(old))
+		return bytes;
+	head = ARR_OVERHEAD_NONULLS(ARR_NDIM(old));
+	array = memcpy(palloc(ARR_SIZE(old)), old, head);
+	array->dataoffset = 0;
+	memcpy(ARR_DATA_PTR(array), ARR_DATA_PTR(old), ARR_SIZE(old) - ARR_DATA_OFFSET(old));
+	SET_VARSIZE(array, head + ARR_SIZE(old) - ARR_DATA_OFFSET(old));
+	return bifang_view_of_varlena(PointerGetDatum(array));
 }
 
 int
@@ -76,7 +101,7 @@ bifang_form_cell(const BifangForm *f, NullableDatum d, BfCell *out)
 	else if (f->kind == BF_LANE_FLOAT)
 		out->v.f = f->type == FLOAT4OID ? DatumGetFloat4(d.value) : DatumGetFloat8(d.value);
 	else if (f->kind == BF_LANE_BYTES && f->length == -1)
-		out->v.view = bifang_view_of_varlena(d.value);
+		out->v.view = f->is_array ? view_of_array(d.value) : bifang_view_of_varlena(d.value);
 	else if (f->kind == BF_LANE_BYTES)
 		out->v.view = (BfView){(const uint8 *) DatumGetPointer(d.value),
 							   datumGetSize(d.value, false, f->length)};
@@ -125,46 +150,6 @@ bifang_form_datum(const BifangForm *f, BfCell cell)
 	else
 		d.value = f->type == NUMERICOID ? numeric_of(cell.v.i, f->scale) : Int64GetDatum(cell.v.i);
 	return d;
-}
-
-bool
-bifang_form_equates(const BifangForm *f, Oid collation)
-{
-	switch (f->type)
-	{
-		case BOOLOID:
-		case INT2OID:
-		case INT4OID:
-		case INT8OID:
-		case FLOAT4OID:
-		case FLOAT8OID:
-		case DATEOID:
-		case TIMEOID:
-		case TIMESTAMPOID:
-		case TIMESTAMPTZOID:
-		case UUIDOID:
-		case BYTEAOID: return true;
-		case NUMERICOID: return f->kind == BF_LANE_INT;
-		case TEXTOID:
-		case VARCHAROID: return OidIsValid(collation) && get_collation_isdeterministic(collation);
-		default: return false;
-	}
-}
-
-/* All values of a char(n) are padded alike. */
-bool
-bifang_equal_by_bits(const BifangForm *f, const Node *e, Oid collation)
-{
-	if (f->type == BPCHAROID && exprTypmod(e) >= VARHDRSZ)
-		return bifang_form_equates(&(BifangForm){.type = TEXTOID}, collation);
-	return f->kind != BF_LANE_FLOAT && (bifang_form_equates(f, collation) || type_is_enum(f->type));
-}
-
-bool
-bifang_form_orders(const BifangForm *f, Oid collation)
-{
-	return bifang_form_equates(f, collation) &&
-		   ((f->type != TEXTOID && f->type != VARCHAROID) || bifang_collation_is_c(collation));
 }
 
 BifangField

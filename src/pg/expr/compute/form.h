@@ -30,6 +30,7 @@ typedef struct BifangForm
 	int scale;	  /* 0 but for numeric */
 	bool as_text; /* a jsonb stands as its text, from which members are taken faster */
 	const BfMemberTree *members; /* a field has only these of a jsonb, as member lanes; or NULL */
+	bool is_array;
 } BifangForm;
 
 extern BifangForm bifang_form(Oid type, int32 typmod);
@@ -40,6 +41,8 @@ extern bool bifang_form_cell(const BifangForm *f, NullableDatum d, BfCell *out);
 /* In the current context. */
 extern NullableDatum bifang_form_datum(const BifangForm *f, BfCell cell);
 
+/* Are lanes equal as the type's values are, and in their order but for the collation? */
+extern bool bifang_form_is_plain(const BifangForm *f, Oid collation);
 /* Do comparisons of lanes say what the type's own = does, and its own <? */
 extern bool bifang_form_equates(const BifangForm *f, Oid collation);
 extern bool bifang_form_orders(const BifangForm *f, Oid collation);
@@ -65,6 +68,12 @@ static inline bool
 bifang_form_is_scaled(const BifangForm *f)
 {
 	return f->type == NUMERICOID && f->kind == BF_LANE_INT;
+}
+
+static inline bool
+bifang_form_is_network(const BifangForm *f)
+{
+	return f->type == INETOID || f->type == CIDROID;
 }
 
 static inline int32

@@ -13,6 +13,7 @@
 
 #include "pgtime.h"
 
+#include "engine/compute/network.h"
 #include "engine/build/decimals.h"
 #include "engine/build/intervals.h"
 #include "engine/build/prints.h"
@@ -61,6 +62,10 @@ bifang_term_comparison(BifangCompiler *c, BfOp op, Oid collation, BifangTerm x, 
 extern int32
 bifang_term_in_set(BifangCompiler *c, const ScalarArrayOpExpr *e, BifangTerm x, Datum elements);
 
+/* Is the test `= ANY` or `<> ALL`, of a value and elements that lanes can compare? */
+extern bool bifang_tests_membership(const ScalarArrayOpExpr *e, const BifangForm *form,
+									const BifangForm *element);
+
 /* numbers.c, texts.c, times.c: likewise the server's functions, and the operators that are made of
  * them. */
 extern BifangTerm bifang_term_number_function(BifangCompiler *c, Oid funcid, List *args);
@@ -83,6 +88,20 @@ bifang_term_numeric(BifangCompiler *c, BfNumericFunction f, BifangTerm x, Bifang
 extern BifangTerm bifang_term_parsed(BifangCompiler *c, const CoerceViaIO *e);
 /* Of an expression that bifang_root_of has made. */
 extern BifangTerm bifang_term_root(BifangCompiler *c, Expr *e);
+
+/* arrays.c */
+extern BifangTerm
+bifang_term_array_function(BifangCompiler *c, Oid funcid, List *args, Oid collation);
+extern BifangTerm bifang_term_array_element(BifangCompiler *c, const SubscriptingRef *e);
+/* `x = ANY (array)` or `x <> ALL (array)` as TRUTH, for an array that may differ by row. */
+extern int32 bifang_term_in_array(BifangCompiler *c, const ScalarArrayOpExpr *e);
+
+/* networks.c */
+extern int32 bifang_emit_network(BifangCompiler *c, BfNetworkFunction f, int32 x, int32 y);
+extern BifangTerm bifang_term_network_function(BifangCompiler *c, Oid funcid, List *args);
+
+/* enums.c: an INT that has the order of the enum's values. */
+extern int32 bifang_enum_rank(BifangCompiler *c, BifangTerm t);
 
 /* jsons.c */
 /* Of a use of a document whose result is neither json nor jsonb. */

@@ -7,6 +7,7 @@
 #include "pg/expr/compute/internal.h"
 
 #include "catalog/pg_type.h"
+#include "utils/float.h"
 #include "utils/fmgroids.h"
 #include "utils/fmgrprotos.h"
 #include "utils/lsyscache.h"
@@ -36,6 +37,13 @@ static const struct
 	{BF_MATH_LOG10, {F_LOG_FLOAT8, F_LOG10_FLOAT8}},
 	{BF_MATH_EXP, {F_EXP_FLOAT8}},
 	{BF_MATH_POWER, {F_POWER_FLOAT8_FLOAT8, F_POW_FLOAT8_FLOAT8, F_DPOW}},
+	{BF_MATH_SIN, {F_SIN}},
+	{BF_MATH_COS, {F_COS}},
+	{BF_MATH_TAN, {F_TAN}},
+	{BF_MATH_ASIN, {F_ASIN}},
+	{BF_MATH_ACOS, {F_ACOS}},
+	{BF_MATH_ATAN, {F_ATAN}},
+	{BF_MATH_ATAN2, {F_ATAN2}},
 };
 
 /* ---- rounding ---- */
@@ -252,7 +260,7 @@ math(BifangCompiler *c, BfMath f, Oid type, List *args)
 								   t);
 	if (t.form.kind == BF_LANE_BYTES)
 		return f == BF_MATH_ABS ? bifang_term_numeric(c, BF_NUMERIC_ABS, t, t) : BIFANG_NO_TERM;
-	y = f == BF_MATH_POWER ? bifang_compile(c, lsecond(args)).expr : t.expr;
+	y = list_length(args) == 2 ? bifang_compile(c, lsecond(args)).expr : t.expr;
 	t.expr = bf_emit_math(c->builder, f, t.form.kind, t.expr, y);
 	if (f == BF_MATH_SIGN && type == NUMERICOID)
 		return (BifangTerm){t.expr, bifang_form_numeric(0)};
@@ -275,6 +283,12 @@ bifang_term_number_function(BifangCompiler *c, Oid funcid, List *args)
 		case F_NUMERIC_NUMERIC_INT4: return declared(c, args);
 		case F_WIDTH_BUCKET_FLOAT8_FLOAT8_FLOAT8_INT4:
 		case F_WIDTH_BUCKET_NUMERIC_NUMERIC_NUMERIC_INT4: return width_bucket(c, args);
+		case F_RADIANS:
+		case F_DEGREES:
+			x = bifang_compile(c, linitial(args));
+			x.expr = bf_emit_floats(c->builder, funcid == F_RADIANS ? BF_OP_MULTIPLY : BF_OP_DIVIDE,
+									x.expr, bf_emit_float(c->builder, RADIANS_PER_DEGREE), false);
+			return x;
 		case F_DIV:
 			x = bifang_compile(c, linitial(args));
 			return (BifangTerm){quotient(c, BF_MATH_TRUNC, x, bifang_compile(c, lsecond(args)), 0,

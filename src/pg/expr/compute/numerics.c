@@ -7,6 +7,7 @@
 #include "nodes/makefuncs.h"
 #include "nodes/nodeFuncs.h"
 #include "utils/fmgroids.h"
+#include "utils/lsyscache.h"
 
 #include "pg/server/error.h"
 
@@ -56,6 +57,8 @@ bifang_compile_surrogate(BifangCompiler *c, const Var *column, BifangSurrogate h
 	BifangTerm t = bifang_term_column(c, column);
 	BfExpr e = {BF_OP_NUMERIC, BF_LANE_BYTES, 1, .low = BF_NUMERIC_KEY};
 
+	if (type_is_enum(t.form.type))
+		return bifang_enum_rank(c, t);
 	if (t.form.type == JSONBOID)
 		e = (BfExpr){BF_OP_JSON, BF_LANE_BYTES, 1, {t.expr}, .json = &key_of_jsonb};
 	else if (t.form.type == INTERVALOID)

@@ -55,6 +55,12 @@ bifang_term_comparison(BifangCompiler *c, BfOp op, Oid collation, BifangTerm x, 
 	if (x.form.type == INTERVALOID && y.form.type == INTERVALOID)
 		return bf_emit_relation(c->builder, op, bf_emit_interval_span(c->builder, x.expr),
 								bf_emit_interval_span(c->builder, y.expr));
+	if (op == BF_OP_LESS && x.form.type == INETOID && y.form.type == INETOID)
+		return bf_emit_relation(c->builder, op,
+								bifang_emit_network(c, BF_NETWORK_COMPARE, x.expr, y.expr),
+								bf_emit_int(c->builder, 0));
+	if (op == BF_OP_LESS && x.form.type == y.form.type && type_is_enum(x.form.type))
+		return bf_emit_relation(c->builder, op, bifang_enum_rank(c, x), bifang_enum_rank(c, y));
 	widen_time(c, &x, y);
 	widen_time(c, &y, x);
 	if (x.form.kind != y.form.kind || (x.form.type != y.form.type && !numbers) ||
@@ -146,8 +152,9 @@ member_of(const BifangForm *form, const BifangForm *own, NullableDatum element, 
 	return true;
 }
 
-static bool
-tests_membership(const ScalarArrayOpExpr *e, const BifangForm *form, const BifangForm *element)
+bool
+bifang_tests_membership(const ScalarArrayOpExpr *e, const BifangForm *form,
+						const BifangForm *element)
 {
 	const bool integers =
 		bifang_greatest_of(form->type) > 0 && bifang_greatest_of(element->type) > 0;
@@ -167,7 +174,7 @@ bifang_term_in_set(BifangCompiler *c, const ScalarArrayOpExpr *e, BifangTerm x, 
 	NullableDatum d;
 	int32 n = 0;
 
-	if (x.expr == BF_EXPR_NONE || !tests_membership(e, &x.form, &own))
+	if (x.expr == BF_EXPR_NONE || !bifang_tests_membership(e, &x.form, &own))
 		return BF_EXPR_NONE;
 	members = palloc_extended(ArrayGetNItems(ARR_NDIM(array), ARR_DIMS(array)) * sizeof *members,
 							  MCXT_ALLOC_HUGE);

@@ -401,6 +401,12 @@ shallow(const List *path)
 	return lappend(list_copy(path), makeBoolean(true));
 }
 
+List *
+bifang_json_path_of_text(void)
+{
+	return list_make1(makeBoolean(false));
+}
+
 /* The elements of an array need no path, since an array is always whole. */
 static List *
 paths_of_test(const BfJsonTest *t, const List *path)

@@ -55,4 +55,7 @@ extern bool bifang_json_is_elements(const Expr *e);
  * Boolean follows its names, then the members of an object at that path do not matter. */
 extern List *bifang_json_paths(const BifangJsonUse *use);
 
+/* Returns the path that asks for the whole document as its text, which costs less than a jsonb. */
+extern List *bifang_json_path_of_text(void);
+
 #endif

@@ -160,6 +160,21 @@ build_member(Build *b, const BifangCond *c, int32 field)
 	return bf_pred_join(&b->maker, c->any ? BF_PRED_OR : BF_PRED_AND, leaves, n);
 }
 
+/* The text of a numeric is a JSON document, whose value the condition compares. */
+static BfPred *
+build_by_parts(Build *b, const BifangCond *c)
+{
+	static const BifangJsonUse number = {.call.function = BF_JSON_AS_NUMERIC, .type = NUMERICOID};
+	BifangCond on_member = *c;
+	BifangPushColumn column;
+
+	if (c->kind < BIFANG_COND_COMPARE || !has_no_null_value(b, c) ||
+		!b->column_of(b->arg, c->attnum, &column) || column.type.kind != BF_KIND_STRING)
+		return bf_pred_constant(&b->maker, BF_PRED_UNKNOWN);
+	on_member.member = &number;
+	return build_member(b, &on_member, column.field);
+}
+
 static BfPred *
 build_or_null(Build *b, const BifangCond *c)
 {
@@ -199,6 +214,8 @@ build(Build *b, const BifangCond *c)
 	}
 	if (c->or_null)
 		return build_or_null(b, c);
+	if (c->by_parts && b->filter != NULL)
+		return build_by_parts(b, c);
 	if ((c->member != NULL) != (b->filter != NULL))
 		return bf_pred_constant(&b->maker, BF_PRED_UNKNOWN);
 	if (never_true(b, c))

@@ -44,10 +44,11 @@ typedef enum BifangCondKind
 typedef struct BifangCond
 {
 	BifangCondKind kind;
-	bool negate;  /* VALUE */
-	bool any;	  /* ARRAY, HAS: any, not all */
-	bool loose;	  /* COMPARE, ARRAY: it only approximates the clause, so it has no opposite */
-	bool or_null; /* ARRAY: a row also passes where the comparison is NULL */
+	bool negate;   /* VALUE */
+	bool any;	   /* ARRAY, HAS: any, not all */
+	bool loose;	   /* COMPARE, ARRAY: it only approximates the clause, so it has no opposite */
+	bool or_null;  /* ARRAY: a row also passes where the comparison is NULL */
+	bool by_parts; /* the column is a numeric that may be stored as the parts of a member too */
 	AttrNumber attnum;
 	const BifangJsonUse *member; /* of the column, which it stands in place of; else NULL */
 	BifangComparison cmp;

@@ -151,6 +151,7 @@ is_column(const BifangPushParse *p, Node *node, AttrNumber *attnum)
 static bool
 match_side(const BifangPushParse *p, Node *node, BifangCond *c)
 {
+	c->by_parts = is_own_column(p, node) && exprType(node) == NUMERICOID && exprTypmod(node) < 0;
 	if (match_column(p, node, &c->attnum, &c->cmp.domain, &c->cmp.steps))
 		return true;
 	c->cmp.steps = NIL;
@@ -499,7 +500,7 @@ bifang_push_is_useful(const BifangCond *c, bool lists, bool members)
 					return false;
 			return true;
 		case BIFANG_COND_VALUE: return true;
-		default: return (c->member != NULL) == members;
+		default: return (c->member != NULL) == members || c->by_parts;
 	}
 }
 

@@ -43,8 +43,8 @@ lanes_can_compare(Node *e, Oid collation)
 {
 	const BifangForm form = bifang_field_of(e).form;
 
-	return form.type == NUMERICOID ||
-		   (bifang_form_equates(&form, collation) && bifang_form_equates(&form, exprCollation(e)));
+	return form.type == NUMERICOID || (bifang_form_is_plain(&form, collation) &&
+									   bifang_form_is_plain(&form, exprCollation(e)));
 }
 
 /* Returns a copy with the subquery's side first, and with one type on both sides unless they are

@@ -21,6 +21,7 @@
 #include "utils/varlena.h"
 
 #include "engine/compute/interval.h"
+#include "engine/compute/network.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
@@ -218,6 +219,8 @@ bifang_collation_of(const BifangField *field, Oid collation)
 		return NULL;
 	if (field->form.type == NUMERICOID)
 		return &bf_numeric_order;
+	if (bifang_form_is_network(&field->form))
+		return &bf_network_order;
 	if (field->form.type == INTERVALOID)
 		return &bf_interval_order;
 	c = BIFANG_NEW(Collation, {compare_by_server, true}, collation, field->form.type == BPCHAROID,

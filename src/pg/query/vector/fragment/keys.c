@@ -3,6 +3,7 @@
  */
 #include "pg/query/vector/fragment/keys.h"
 
+#include "utils/lsyscache.h"
 #include "utils/typcache.h"
 
 #include "pg/expr/json/use.h"
@@ -39,6 +40,14 @@ has_equality(const BifangRowKey *key, const BifangForm *form)
 		   bifang_equal_by_bits(form, (Node *) key->expr, key->collation);
 }
 
+static bool
+has_order(const BifangRowKey *key, const BifangForm *form)
+{
+	return form->type == NUMERICOID || form->type == INTERVALOID || form->type == BPCHAROID ||
+		   bifang_form_is_network(form) || bifang_form_is_plain(form, key->collation) ||
+		   type_is_enum(form->type);
+}
+
 /* The executor is faster with whole documents. */
 static bool
 is_member(const BifangRowKey *key)
@@ -63,8 +72,7 @@ bifang_row_key_orders(const BifangRowKey *key)
 {
 	const BifangForm form = bifang_field_of((Node *) key->expr).form;
 
-	return has_equality(key, &form) &&
-		   (form.kind != BF_LANE_INT || bifang_form_orders(&form, InvalidOid)) &&
+	return has_equality(key, &form) && has_order(key, &form) &&
 		   (key->op == operators_of(key)->lt_opr || bifang_row_key_descends(key));
 }
 
@@ -124,7 +132,7 @@ bifang_order_lanes(BifangFragment *f, const Expr *var, const BifangRowKey *key, 
 	const BifangField *field = bifang_fragment_field(f, var);
 	BfSortKey lane = {field->lane, bifang_row_key_descends(key), key->nulls_first};
 
-	if (is_general(field) || field->form.type == INTERVALOID)
+	if (is_general(field) || field->form.type == INTERVALOID || type_is_enum(field->form.type))
 		lane.lane = bifang_fragment_surrogate(f, var, BIFANG_SURROGATE_KEY);
 	else
 		lane.collation = bifang_collation_of(field, key->collation);

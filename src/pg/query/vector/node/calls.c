@@ -75,7 +75,7 @@ takes_its_type(const BifangCall *call)
 		case BF_CALL_MIN:
 		case BF_CALL_MAX:
 			return form.type == NUMERICOID || form.type == INTERVALOID ||
-				   bifang_form_equates(&form, call->collation) ||
+				   bifang_form_is_plain(&form, call->collation) || form.type == INETOID ||
 				   (form.type == BPCHAROID &&
 					bifang_equal_by_bits(&form, linitial(call->args), call->collation));
 		case BF_CALL_BIT_AND:
@@ -207,6 +207,7 @@ call_of_aggregate(const Aggref *a)
 	call->distinct = a->aggdistinct != NIL;
 	call->order = keys_of(a, call->distinct ? a->aggdistinct : a->aggorder, false);
 	if (bifang_order_refusal(call->order) != NULL ||
+		(a->aggkind != AGGKIND_NORMAL && type_is_enum(form_of(call).type)) ||
 		(a->aggorder != NIL && bifang_call_adds_floats(call)) ||
 		(a->aggkind != AGGKIND_NORMAL && !bifang_vector_groups))
 		return NULL;

@@ -8,6 +8,7 @@
 
 #include "access/transam.h"
 #include "utils/lsyscache.h"
+#include "utils/typcache.h"
 #include "utils/uuid.h"
 
 #include "engine/join/top.h"
@@ -78,7 +79,8 @@ equal_by_bits(const OpExpr *op)
 	const BifangForm x = form_of(op, 0);
 	const BifangForm y = form_of(op, 1);
 
-	if (!is_named(op, "=") || x.type == NUMERICOID ||
+	if ((!is_named(op, "=") && op->opno != lookup_type_cache(x.type, TYPECACHE_EQ_OPR)->eq_opr) ||
+		x.type == NUMERICOID ||
 		(x.type == BPCHAROID && exprTypmod(linitial(op->args)) != exprTypmod(lsecond(op->args))))
 		return false;
 	return (x.type == y.type || (bifang_is_integer(x.type) && bifang_is_integer(y.type))) &&

@@ -196,7 +196,7 @@ add_extreme(BifangCalls *all, const BifangCall *call, Expr *var)
 		var = bifang_fragment_extend(all->input, general(var));
 	field = bifang_fragment_field(all->input, var);
 	if (OidIsValid(call->collation) || field->form.type == NUMERICOID ||
-		field->form.type == INTERVALOID)
+		field->form.type == INTERVALOID || bifang_form_is_network(&field->form))
 		how.collation = bifang_collation_of(field, call->collation);
 	how.descending = call->kind == BF_CALL_MODE && bifang_row_key_descends(linitial(call->order));
 	return bifang_calls_pick(all, how, var);
