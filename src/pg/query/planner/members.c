@@ -13,6 +13,7 @@
 #include "nodes/nodeFuncs.h"
 #include "optimizer/optimizer.h"
 #include "optimizer/restrictinfo.h"
+#include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
 
 #include "pg/expr/json/use.h"
@@ -57,6 +58,20 @@ note_use(Uses *u, Node *node)
 	return true;
 }
 
+static bool
+note_keys(Uses *u, Node *node)
+{
+	BifangJsonUse use;
+
+	if (bifang_function_of((Expr *) node) != F_JSONB_OBJECT_KEYS)
+		return false;
+	use = bifang_json_use_of_value(linitial(((FuncExpr *) node)->args), BF_JSON_VALUE);
+	if (!is_column(u, (Node *) use.source) || use.steps != NIL)
+		return false;
+	u->paths = lappend(u->paths, bifang_json_path_of_text());
+	return true;
+}
+
 /* Not of a domain, whose constraints see all attributes. */
 static bool
 note_attribute(Uses *u, const FieldSelect *select)
@@ -77,7 +92,7 @@ needs_all(Node *node, void *arg)
 {
 	Uses *u = arg;
 
-	if (node == NULL || note_use(u, node) ||
+	if (node == NULL || note_use(u, node) || note_keys(u, node) ||
 		(IsA(node, FieldSelect) && note_attribute(u, (FieldSelect *) node)))
 		return false;
 	if (IsA(node, Query))

@@ -23,7 +23,7 @@ has_parameters(const BifangStatement *s, BifangDependence d)
 static bool
 has_effects(const BifangStatement *s, BifangDependence d)
 {
-	return d.is_volatile || d.has_volatile_init_plan || bms_overlap(d.params, s->volatile_params);
+	return d.has_effects || d.has_volatile_init_plan || bms_overlap(d.params, s->volatile_params);
 }
 
 bool

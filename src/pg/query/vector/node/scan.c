@@ -5,6 +5,7 @@
 #include "pg/query/vector/node/internal.h"
 
 #include "catalog/heap.h"
+#include "utils/fmgroids.h"
 #include "utils/rel.h"
 
 #include "pg/query/executor/node.h"
@@ -12,6 +13,8 @@
 #include "pg/query/planner/plan.h"
 #include "pg/query/planner/top.h"
 #include "pg/query/vector/node/aggregate_cache.h"
+#include "pg/server/settings.h"
+#include "pg/server/version.h"
 
 /* Makes fields of those of the table's columns that have none. The outputs are by attribute. If
  * `conditions` are given, the fields serve only those. */
@@ -21,16 +24,22 @@ add_columns(BifangFragment *f, TupleDesc table, const Bitmapset *attnums, List *
 {
 	for (int attnum = -1; (attnum = bms_next_member(attnums, attnum)) >= 0;)
 	{
-		const FormData_pg_attribute *a =
-			attnum <= table->natts ? TupleDescAttr(table, attnum - 1)
-								   : SystemAttributeDefinition(SelfItemPointerAttributeNumber);
-		BifangColumn *column = bifang_scan_needed_column(scan, a->attnum);
-		BifangField field = {a->atttypid, a->atttypmod, a->attcollation,
-							 bifang_form(a->atttypid, a->atttypmod)};
+		BifangField field = {FLOAT8OID, -1, InvalidOid, bifang_form(FLOAT8OID, -1)};
+		BifangColumn *column = NULL;
 
-		field.form.members = bifang_members_tested(column, conditions);
-		if (list_nth(f->outputs, attnum - 1) != NULL && field.form.members == column->tree)
-			continue;
+		if (attnum <= table->natts + 1)
+		{
+			const FormData_pg_attribute *a =
+				attnum <= table->natts ? TupleDescAttr(table, attnum - 1)
+									   : SystemAttributeDefinition(SelfItemPointerAttributeNumber);
+
+			column = bifang_scan_needed_column(scan, a->attnum);
+			field = (BifangField){a->atttypid, a->atttypmod, a->attcollation,
+								  bifang_form(a->atttypid, a->atttypmod)};
+			field.form.members = bifang_members_tested(column, conditions);
+			if (list_nth(f->outputs, attnum - 1) != NULL && field.form.members == column->tree)
+				continue;
+		}
 		*columns = lappend(*columns, column);
 		lfirst(list_nth_cell(f->outputs, attnum - 1)) = bifang_fragment_append(f, field);
 	}
@@ -143,6 +152,16 @@ by_columns(Node *node, Relation rel)
 	return (Node *) row;
 }
 
+/* Each call of random() becomes one more column, behind that of ctid. */
+static Node *
+with_draws(Node *node, int *n_columns)
+{
+	if (node == NULL || !bifang_vector_random || !IsA(node, FuncExpr) ||
+		((FuncExpr *) node)->funcid != BIFANG_F_RANDOM || !bifang_may_execute(BIFANG_F_RANDOM))
+		return expression_tree_mutator(node, with_draws, n_columns);
+	return (Node *) makeVar(OUTER_VAR, (AttrNumber)++ * n_columns, FLOAT8OID, -1, InvalidOid, 0);
+}
+
 BifangFragment *
 bifang_build_scan(BifangNode *n, PlanState *ps, const BifangNodeDemands *place,
 				  BifangInputNeeds want)
@@ -158,16 +177,22 @@ bifang_build_scan(BifangNode *n, PlanState *ps, const BifangNodeDemands *place,
 	BifangCachedScan *cache = bifang_group_cache_source(n->cache, ps);
 	BfScanning how = {0};
 	List *outputs;
+	int n_columns = table->natts + 1;
 	int n_fields;
 
 	if (place->statement->stmt->commandType == CMD_UPDATE ||
 		place->statement->stmt->commandType == CMD_DELETE || bifang_scan_slice(scan)->ctids != NULL)
 		targets = (List *) by_columns((Node *) targets, node->ss.ss_currentRelation);
+	if (contain_volatile_functions((Node *) list_make2(later, targets)))
+	{
+		later = (List *) with_draws((Node *) later, &n_columns);
+		targets = (List *) with_draws((Node *) targets, &n_columns);
+	}
 	if (bifang_expression_refusal(list_make2(later, targets), place, true) != NULL)
 		return NULL;
 	for (; later != NIL && !bifang_has_subplan(linitial(later)); later = list_delete_first(later))
 		first = lappend(first, linitial(later));
-	while (list_length(f->outputs) <= table->natts)
+	while (list_length(f->outputs) < n_columns)
 		f->outputs = lappend(f->outputs, NULL);
 	add_columns(f, table, bifang_columns_of(list_make2(later, targets), 0, NULL), &columns, scan,
 				NIL);
@@ -178,7 +203,7 @@ bifang_build_scan(BifangNode *n, PlanState *ps, const BifangNodeDemands *place,
 	how.inputs = bifang_fragment_shape(f);
 	how.supply = new_supply(f, ps, columns, cache);
 	set_test(f, first, &how);
-	if (want.footers != NULL && ps->plan->qual == NIL)
+	if (want.footers != NULL && ps->plan->qual == NIL && n_columns == table->natts + 1)
 		use_footers(f, targets, want.footers, bifang_scan_use(scan), &how);
 	BIFANG_CALL(bf_scan_new, n->engine->core, &how, &f->op);
 	if (cache != NULL)
