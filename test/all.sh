@@ -204,7 +204,7 @@ threads() {
 	local n
 	for n in 3 16; do
 		WORKERS=$n DIFF_SEED=$((n + 1)) DIFF_N=${DIFF_N:-2} run "diff-$n" test/diff/run.sh &
-		WORKERS=$n TAP_DIR=tap-workers step "tap-$n" tap test/tap.sh queries/{workers,groups,joins,orders}
+		WORKERS=$n TAP_DIR=tap-workers step "tap-$n" tap test/tap.sh queries/{workers,groups,joins,orders,types}
 		wait
 		add "diff-$n" sum
 	done

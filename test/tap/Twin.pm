@@ -7,7 +7,7 @@ use Exporter 'import';
 use Test::More;
 use Lake;
 
-our @EXPORT = qw(twin sql same computed count_computed);
+our @EXPORT = qw(twin sql same same_rows computed count_computed);
 
 my ($node, $all_rows);
 my $eager = 'SET cpu_operator_cost = 0.5; SET enable_sort = off; SET bifang.thread_rows_min = 0;';
@@ -15,17 +15,18 @@ my $eager = 'SET cpu_operator_cost = 0.5; SET enable_sort = off; SET bifang.thre
 sub sql { my ($text) = @_; return $node->safe_psql('utf8', "SET client_min_messages = warning; SET client_encoding = UTF8; $text"); }
 
 # The query has a column "id". Each 125 rows are a row group, and therefore a batch. A scan tries vectors from its 1024th row on.
+# The option `rows` chooses another size of row groups, and `before` has statements that the query needs.
 sub twin
 {
-	my ($name, $query) = @_;
+	my ($name, $query, %options) = @_;
 
 	$node = new_lake($name, fsync => 'off', jit => 'off', log_statement => 'none', parallel_setup_cost => '1e12');
 	$node->safe_psql('postgres', "CREATE DATABASE utf8 TEMPLATE template0 ENCODING 'UTF8' LOCALE 'C.UTF-8'");
-	sql("CREATE TABLE heap AS $query;" . <<'END');
+	sql(($options{before} // q{}) . "SET twin.rows = @{[ $options{rows} // 125 ]}; CREATE TABLE heap AS $query;" . <<'END');
 CREATE EXTENSION bifang_fdw;
 CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw;
 SELECT bifang.copy_query('lake', 'lake', 'SELECT * FROM heap WHERE false');
-SELECT bifang.set_property('lake', 'write.parquet.row-group-limit', '125');
+SELECT bifang.set_property('lake', 'write.parquet.row-group-limit', current_setting('twin.rows'));
 INSERT INTO lake TABLE heap;
 SELECT bifang.flush('lake');
 ANALYZE heap, lake;
@@ -37,6 +38,18 @@ BEGIN
 	EXECUTE format('WITH q AS MATERIALIZED (SELECT %s, sum(id) FROM %s GROUP BY 1) SELECT count(*) || '' '' || sum(hashtext(q::text)) FROM q', expression, rel) INTO result;
 	RETURN result;
 EXCEPTION WHEN data_exception OR feature_not_supported THEN
+	RETURN 'error: ' || sqlerrm;
+END$$;
+CREATE FUNCTION rows_of(query text, rel text) RETURNS text LANGUAGE plpgsql AS $$
+DECLARE
+	r record;
+	result text = '';
+BEGIN
+	FOR r IN EXECUTE replace(query, '@@', rel) LOOP
+		result = result || r::text;
+	END LOOP;
+	RETURN result;
+EXCEPTION WHEN data_exception THEN
 	RETURN 'error: ' || sqlerrm;
 END$$;
 -- Threads may report any of several failing rows.
@@ -77,6 +90,16 @@ sub same { my ($name, $settings, @expressions) = @_; return check($name, $settin
 
 # Also, all batches that a scan tries are computed on vectors and without a call.
 sub computed { my ($name, $settings, @expressions) = @_; return check($name, $settings, "WHEN on_vectors(e) < $all_rows THEN 'not on vectors'", @expressions); }
+
+# Whole queries give the heap's rows in the heap's order. `@@` stands for the table.
+sub same_rows
+{
+	my ($name, $settings, $plan, @queries) = @_;
+
+	is(sql("$eager $settings SELECT e, rows_of(e, 'lake') FROM @{[ list_of(@queries) ]} WHERE rows_of(e, 'lake') IS DISTINCT FROM rows_of(e, 'heap')
+		OR rows_of('EXPLAIN (ANALYZE) ' || e, 'lake') !~ \$q\$$plan|^error\$q\$") =~ s/^(.{400}).*/$1/gmrx, q{}, $name);
+	return;
+}
 
 sub count_computed { my @expressions = @_; return sql('SELECT count(*) FROM ' . list_of(@expressions) . " WHERE on_vectors(e) = $all_rows"); }
 

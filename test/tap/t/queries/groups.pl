@@ -159,7 +159,7 @@ my @joined_groups = (
 	'SELECT count(*), count(c), sum(c) FROM t LEFT JOIN (SELECT name, count(*) c FROM t GROUP BY 1 HAVING min(k) > 2 ORDER BY 2) g USING (name)',
 	'SELECT i, (SELECT sum(c) FROM t JOIN (SELECT id, count(*) c FROM large GROUP BY 1 ORDER BY 2) g USING (id) WHERE k + 0 > i) FROM generate_series(1, 3) i');
 agree('a join takes the groups of a subquery', $much, 'Vector Join.*Vector Agg', @joined_groups);
-agree('also into a file', q{SET work_mem = '200kB'; SET cpu_operator_cost = 0.02;}, $spilled, $joined_groups[0]);
+agree('also into a file', q{SET work_mem = '100kB'; SET cpu_operator_cost = 0.02;}, $spilled, $joined_groups[0]);
 agree('also where a sum outgrows its lane', $much, 'Vector Join',
 	'SELECT n, sum(s) FROM large JOIN (SELECT k, sum(big * 99.5) s FROM t GROUP BY 1) g USING (k) WHERE id < 900 GROUP BY 1');
 agree('floats are summed by a key that is a float', $much, 'Vector Agg', 'SELECT ceil(f / 1000), sum(f), stddev(f) FROM t WHERE f > 0 GROUP BY 1');
