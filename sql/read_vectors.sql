@@ -78,7 +78,7 @@ SELECT how('SELECT count(*), sum(price), avg(k) FROM t WHERE k + 1 > id + 5');
 SELECT how('SELECT g, (SELECT sum(k + g) FROM t WHERE name = ''n'' || g) FROM generate_series(1, 3) g');
 SELECT why_not('SELECT sum(k * random()) FROM t');
 SELECT why_not('SELECT json_agg(k) FROM t');
-SELECT why_not($$SELECT count(*) FROM t GROUP BY ts::timetz$$);
+SELECT why_not($$SELECT count(*) FROM t GROUP BY numrange(0, id)$$);
 SELECT how('SELECT max(price / 3), array_agg(k) FROM t');
 SELECT how('SELECT sum(f), sum(sqrt(price)) FROM parent');
 
@@ -136,7 +136,7 @@ SELECT how('SELECT DISTINCT n + 0 FROM scales');
 SELECT how('SELECT id FROM t ORDER BY ts DESC LIMIT 3');
 SELECT plan_lines('SELECT id FROM t ORDER BY ts LIMIT 3', true, 'Removed');
 SELECT how('SELECT id FROM parent ORDER BY price DESC FETCH FIRST 3 ROWS WITH TIES') ~ '^same.*runtime filter.*runtime filter';
-SELECT how('SELECT id FROM t WHERE id > random() + 500 ORDER BY ts LIMIT 3');
+SELECT how('SELECT id FROM t WHERE id > 500 + (clock_timestamp() IS NULL)::int ORDER BY ts LIMIT 3');
 SELECT how('SELECT id, count(*) OVER () FROM t ORDER BY ts LIMIT 3');
 SELECT how('SELECT g, ARRAY(SELECT id FROM t WHERE k + 0 = g ORDER BY id LIMIT 2) FROM generate_series(1, 3) g') ~ '^same';
 -- By expressions, also by those that lanes cannot hold.

@@ -156,19 +156,6 @@ bf_program_begin(BfProgram *p, const BfLane *inputs, int32_t n)
 
 /* ---- computing ---- */
 
-BfStatus
-bfi_results_room(BfArena *a, BfiNode *node, const BfiTextCall *call, size_t bytes, uint8_t **out,
-				 BfError *err)
-{
-	if (node->results == NULL)
-		BF_TRY(bf_arena_child(a, "results", SIZE_MAX, &node->results, err));
-	if (node->epoch != call->batch)
-		bf_arena_reset(node->results);
-	node->epoch = call->batch;
-	BF_NEW_RAW(node->results, *out, bytes, err);
-	return BF_OK;
-}
-
 static void
 compute_const(BfiNode *node, int32_t n)
 {

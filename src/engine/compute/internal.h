@@ -90,10 +90,6 @@ bfi_compute_network(BfArena *a, BfiNode *node, const BfiTextCall *call, BfError 
  */
 extern void bfi_compute_small(BfiNode *node, const BfLane *x, const BfLane *y, int32_t n,
 							  uint64_t *rows, uint8_t **room);
-/* Allocates bytes for results. Those of the same batch stay, since other lanes may point to them.
- */
-extern BfStatus bfi_results_room(BfArena *a, BfiNode *node, const BfiTextCall *call, size_t bytes,
-								 uint8_t **out, BfError *err) BF_MUST_CHECK;
 /* `documents` is a lane of texts, or the first member lane. */
 extern BfStatus bfi_compute_json(BfArena *a, BfiNode *node, const BfLane *documents, uint64_t batch,
 								 int32_t n, BfError *err) BF_MUST_CHECK;
@@ -116,6 +112,21 @@ bfi_strict_validity(BfiNode *node, const BfLane *const *args, int32_t n_args, in
 			node->room.valid[w] &= args[i]->valid[w];
 		node->lane.valid = args[i]->valid != NULL ? node->room.valid : node->lane.valid;
 	}
+}
+
+/* Allocates bytes for results. Those of the same batch stay, since other lanes may point to them.
+ */
+static inline BfStatus
+bfi_results_room(BfArena *a, BfiNode *node, const BfiTextCall *call, size_t bytes, uint8_t **out,
+				 BfError *err)
+{
+	if (node->results == NULL)
+		BF_TRY(bf_arena_child(a, "results", SIZE_MAX, &node->results, err));
+	if (node->epoch != call->batch)
+		bf_arena_reset(node->results);
+	node->epoch = call->batch;
+	BF_NEW_RAW(node->results, *out, bytes, err);
+	return BF_OK;
 }
 
 /* Zeroes the results, and sets `rows` to those that are asked for and whose arguments have values.

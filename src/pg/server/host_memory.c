@@ -99,6 +99,14 @@ put_in_region(void *ptr, size_t size)
 	return false;
 }
 
+static _Thread_local bool uses_regions;
+
+void
+bifang_host_use_regions(void)
+{
+	uses_regions = true;
+}
+
 void
 bifang_host_count_threads(int n)
 {
@@ -130,7 +138,7 @@ bifang_host_alloc(const BfHost *h, size_t size)
 		ptr = bf_block_cache_take(&cache, size);
 		pthread_mutex_unlock(&cache_lock);
 	}
-	if (ptr == NULL && size <= BF_REGION_BLOCK_BYTES_MAX && bifang_host_is_on_thread())
+	if (ptr == NULL && size <= BF_REGION_BLOCK_BYTES_MAX && uses_regions)
 		ptr = take_from_own_region(size);
 	if (ptr != NULL)
 		return ptr;
