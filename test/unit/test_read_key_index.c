@@ -3,6 +3,7 @@
  */
 #include <string.h>
 
+#include "base/minmax.h"
 #include "read/key_index/block.h"
 #include "read/key_index/fences.h"
 
@@ -67,50 +68,83 @@ nth_item(int32_t i)
 					  (int64_t) i << (i % 50)};
 }
 
-TEST(primary_block_round_trip)
+/* Keys and positions rise by steps that change now and then, and sometimes the file changes. */
+static BfPkItem
+nth_rising_item(int32_t i)
 {
-	BfPkBlock block = {0};
-	BfPkItem item = nth_item(0), read = {0};
-	int32_t n = 0;
-	BfCursor c;
-
-	while (bf_pk_block_add(&block, &item))
-		item = nth_item(++n);
-	REQUIRE(n > 50);
-	c = bf_cursor(block.bytes, block.len, 0);
-	for (int32_t i = 0; i < n; i++)
-	{
-		item = nth_item(i);
-		REQUIRE_OK(bf_pk_block_next(&c, &read, &test_err));
-		EXPECT(bf_pk_compare(&read.key, &item.key) == 0 && read.file == item.file &&
-			   read.row == item.row);
-	}
-	EXPECT_EQ(bf_cursor_left(&c), 0);
+	return (BfPkItem){number(i + i / 90 * 3 + BF_MAX(i - 500, 0) * 6 - 500), i / 700,
+					  i + BF_MAX(i - 300, 0) * 2};
 }
 
-TEST(primary_block_seek)
+static bool
+is_item(BfPkItem a, BfPkItem b)
+{
+	return bf_pk_compare(&a.key, &b.key) == 0 && a.file == b.file && a.row == b.row;
+}
+
+static BfPkCursor
+cursor_of(BfView bytes)
+{
+	return (BfPkCursor){.bytes = bf_cursor(bytes.ptr, bytes.len, 0)};
+}
+
+static void
+check_block(BfPkItem (*nth)(int32_t), int32_t n_min)
 {
 	BfPkBlock block = {0};
-	BfPkItem item = nth_item(0);
+	BfPkItem item = nth(0);
+	BfPkCursor onward;
 	int32_t n = 0;
+	BfView bytes;
 
-	while (bf_pk_block_add(&block, &item))
-		item = nth_item(++n);
-	for (int64_t wanted = -600; wanted < (int64_t) n * 20; wanted++)
+	while (n < 1500 && bf_pk_block_add(&block, &item))
+		item = nth(++n);
+	REQUIRE(n >= n_min);
+	onward = cursor_of(bytes = bf_pk_block_finish(&block));
+	for (int32_t i = 0; i < n; i++)
 	{
-		BfCursor c = bf_cursor(block.bytes, block.len, 0);
-		BfPkKey key = number(wanted);
-		BfPkItem read = {0};
-		bool found;
-		int32_t i = 0;
-
-		while (i < n && i / 2 * 37 - 500 < wanted)
-			i++;
-		item = nth_item(i);
-		REQUIRE_OK(bf_pk_block_seek(&c, &key, &read, &found, &test_err));
-		REQUIRE(found == (i < n));
-		REQUIRE(!found || (bf_pk_compare(&read.key, &item.key) == 0 && read.row == item.row));
+		REQUIRE_OK(bf_pk_block_next(&onward, &test_err));
+		EXPECT(is_item(onward.item, nth(i)));
 	}
+	EXPECT(!bf_pk_block_has_more(&onward));
+	for (int32_t wanted = -600, i = 0; wanted < n * 20; wanted++)
+	{
+		const BfPkKey key = number(wanted);
+		BfPkCursor c = cursor_of(bytes);
+		bool found;
+
+		for (item = nth(i); i < n && bf_pk_compare(&item.key, &key) < 0;)
+			item = nth(++i);
+		REQUIRE_OK(bf_pk_block_seek(&c, &key, &found, &test_err));
+		REQUIRE(found == (i < n) && (!found || is_item(c.item, item)));
+	}
+}
+
+TEST(primary_block_reads_and_seeks)
+{
+	check_block(nth_item, 50);
+	check_block(nth_rising_item, 1500);
+}
+
+TEST(primary_block_has_steps)
+{
+	static const uint8_t expected[] = {0, 3, 0x82, 1, 0x2c, 0, 5, 2, 1, 0x2d, 0, 3, 0xc2, 2};
+	const BfPkItem items[] = {{number(300), 0, 5}, {number(301), 0, 3}, {number(303), 0, 4}};
+	BfPkBlock block = {0};
+
+	for (size_t i = 0; i < 3; i++)
+		REQUIRE(bf_pk_block_add(&block, &items[i]));
+	REQUIRE(bf_pk_block_add_steps(&block, (BfPkSteps){1, 2, 1}));
+	EXPECT(is_item(block.last, (BfPkItem){number(305), 0, 5}));
+	EXPECT(bf_view_equal(bf_pk_block_finish(&block), (BfView){expected, sizeof expected}));
+}
+
+TEST(primary_block_steps_leave_their_key)
+{
+	BfPkCursor c = cursor_of((BfView){(const uint8_t *) "\0\x01\xfe\0\0\xc2\x01", 7});
+
+	REQUIRE_OK(bf_pk_block_next(&c, &test_err));
+	EXPECT_FAIL(bf_pk_block_next(&c, &test_err), BF_ERR_CORRUPT, 7);
 }
 
 TEST(primary_block_damaged)
@@ -126,10 +160,9 @@ TEST(primary_block_damaged)
 
 	for (size_t i = 0; i < sizeof cases / sizeof *cases; i++)
 	{
-		BfCursor c = bf_cursor(cases[i].bytes, cases[i].n, 0);
-		BfPkItem item = {0};
+		BfPkCursor c = {.bytes = bf_cursor(cases[i].bytes, cases[i].n, 0)};
 
-		EXPECT_FAIL(bf_pk_block_next(&c, &item, &test_err), BF_ERR_CORRUPT, cases[i].offset);
+		EXPECT_FAIL(bf_pk_block_next(&c, &test_err), BF_ERR_CORRUPT, cases[i].offset);
 	}
 }
 

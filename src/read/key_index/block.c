@@ -5,20 +5,104 @@
 
 #include <string.h>
 
+#include "base/minmax.h"
+
 #define ITEM_BYTES_MAX (2 + BF_PK_BYTES_MAX + 2 * 10)
+#define STEPS 0x80
+#define STEPS_OF_ONE_ROW 0x40
+#define STEPS_COUNT 0x3f
+#define STEP_MAX ((UINT64_C(1) << 21) - 1)
+#define STEPS_BYTES_MAX (1 + 9 + 3 + 3)
+
+/* The last bytes of a key, which steps add to. */
+static inline size_t
+head_bytes(const BfPkKey *key)
+{
+	return key->len - BF_MIN(key->len, sizeof(uint64_t));
+}
+
+static inline uint64_t
+tail_of(const BfPkKey *key)
+{
+	return key->len == 0 ? 0
+						 : bf_load64be(key->bytes + head_bytes(key)) >>
+							   (64 - 8 * (key->len - head_bytes(key)));
+}
+
+static inline bool
+have_one_head(const BfPkKey *a, const BfPkKey *b)
+{
+	return a->len == b->len &&
+		   (head_bytes(a) == 0 || memcmp(a->bytes, b->bytes, head_bytes(a)) == 0);
+}
+
+static inline void
+advance(BfPkItem *item, BfPkSteps steps)
+{
+	const size_t head = head_bytes(&item->key);
+	const uint64_t tail = tail_of(&item->key) + (uint64_t) steps.n * steps.key;
+
+	bf_store64be(item->key.bytes + head, tail << (64 - 8 * (item->key.len - head)));
+	item->row += steps.n * (int64_t) steps.row;
+}
+
+/* ---- writing ---- */
+
+static void
+close_steps(BfPkBlock *b)
+{
+	const BfPkSteps s = b->open;
+
+	if (s.n == 0)
+		return;
+	b->bytes[b->len++] =
+		(uint8_t) (STEPS | (s.row == 1 ? STEPS_OF_ONE_ROW : 0) | (s.n <= STEPS_COUNT ? s.n : 0));
+	if (s.n > STEPS_COUNT)
+		b->len += bf_put_uvarint(b->bytes + b->len, (uint64_t) s.n);
+	b->len += bf_put_uvarint(b->bytes + b->len, s.key);
+	if (s.row != 1)
+		b->len += bf_put_uvarint(b->bytes + b->len, s.row);
+	b->open.n = 0;
+}
+
+static bool
+has_room(const BfPkBlock *b, size_t bytes)
+{
+	return b->len + (b->open.n > 0 ? STEPS_BYTES_MAX : 0) + bytes <= BF_PK_BLOCK_BYTES;
+}
+
+bool
+bf_pk_block_add_steps(BfPkBlock *b, BfPkSteps steps)
+{
+	BF_ASSERT(b->len > 0 && steps.n > 0 && b->last.key.len > 0);
+	if (b->open.n == 0 || b->open.key != steps.key || b->open.row != steps.row)
+	{
+		if (!has_room(b, STEPS_BYTES_MAX))
+			return false;
+		close_steps(b);
+	}
+	b->open = (BfPkSteps){b->open.n + steps.n, steps.key, steps.row};
+	advance(&b->last, steps);
+	return true;
+}
 
 bool
 bf_pk_block_add(BfPkBlock *b, const BfPkItem *item)
 {
 	const BfPkKey *key = &item->key;
+	const BfPkKey *last = &b->last.key;
+	const BfPkSteps step = {1, tail_of(key) - tail_of(last), (uint64_t) (item->row - b->last.row)};
 	uint8_t bytes[ITEM_BYTES_MAX];
 	uint8_t shared = 0;
 	size_t n;
 
 	BF_ASSERT(item->file >= 0 && item->row >= 0);
-	BF_ASSERT(b->len == 0 || bf_pk_compare(&b->last, key) <= 0);
-	while (b->len > 0 && shared < key->len && shared < b->last.len &&
-		   key->bytes[shared] == b->last.bytes[shared])
+	BF_ASSERT(b->len == 0 || bf_pk_compare(last, key) <= 0);
+	if (b->len > 0 && item->file == b->last.file && step.key - 1 < STEP_MAX &&
+		step.row - 1 < STEP_MAX && have_one_head(key, last))
+		return bf_pk_block_add_steps(b, step);
+	while (b->len > 0 && shared < key->len && shared < last->len &&
+		   key->bytes[shared] == last->bytes[shared])
 		shared++;
 	bytes[0] = shared;
 	bytes[1] = (uint8_t) (key->len - shared);
@@ -26,13 +110,27 @@ bf_pk_block_add(BfPkBlock *b, const BfPkItem *item)
 	n = 2 + (size_t) bytes[1];
 	n += bf_put_uvarint(bytes + n, (uint64_t) item->file);
 	n += bf_put_uvarint(bytes + n, (uint64_t) item->row);
-	if (b->len + n > BF_PK_BLOCK_BYTES)
+	if (!has_room(b, n))
 		return false;
+	close_steps(b);
 	memcpy(b->bytes + b->len, bytes, n);
 	b->len += n;
-	b->last = *key;
+	b->last = *item;
 	return true;
 }
+
+BfView
+bf_pk_block_finish(BfPkBlock *b)
+{
+	BfView bytes;
+
+	close_steps(b);
+	bytes = (BfView){b->bytes, (uint32_t) b->len};
+	b->len = 0;
+	return bytes;
+}
+
+/* ---- reading ---- */
 
 /* False: the number is cut or too long. */
 static inline bool
@@ -50,8 +148,8 @@ read_number(BfCursor *c, uint64_t *out)
 	return false;
 }
 
-BfStatus
-bf_pk_block_next(BfCursor *c, BfPkItem *item, BfError *err)
+static inline BfStatus
+read_item(BfCursor *c, BfPkItem *item, BfError *err)
 {
 	uint64_t file, row;
 	uint8_t shared, n;
@@ -73,32 +171,70 @@ bf_pk_block_next(BfCursor *c, BfPkItem *item, BfError *err)
 	return BF_OK;
 }
 
-/* Keys are not put together on the way. An item that shares more with its predecessor than that one
- * shares with `key` is below `key` as well. */
-BfStatus
-bf_pk_block_seek(BfCursor *c, const BfPkKey *key, BfPkItem *item, bool *found, BfError *err)
+/* The last of the steps must have a key of the same length, and a position. */
+static BfStatus
+read_steps(BfPkCursor *c, BfError *err)
 {
-	const uint8_t *p = c->pos;
-	size_t matched = 0;
+	const uint8_t first = *c->bytes.pos++;
+	const size_t bits = 8 * (c->item.key.len - head_bytes(&c->item.key));
+	BfPkSteps s = {.row = 1};
+	uint64_t n = first & STEPS_COUNT;
 
-	while (c->end - p >= 2 && p[1] <= c->end - p - 2 && p[0] >= matched)
+	BF_DATA(err,
+			(n > 0 || read_number(&c->bytes, &n)) && read_number(&c->bytes, &s.key) &&
+				((first & STEPS_OF_ONE_ROW) != 0 || read_number(&c->bytes, &s.row)) && n > 0 &&
+				s.key > 0 && (tail_of(&c->item.key) + (bf_u128) n * s.key) >> bits == 0 &&
+				(uint64_t) c->item.row + (bf_u128) n * s.row <= INT64_MAX,
+			bf_cursor_offset(&c->bytes), "an index block has invalid steps");
+	s.n = (int64_t) n;
+	c->left = s;
+	return BF_OK;
+}
+
+BfStatus
+bf_pk_block_next(BfPkCursor *c, BfError *err)
+{
+	if (c->left.n == 0 && (c->bytes.pos == c->bytes.end || *c->bytes.pos < STEPS))
+		return read_item(&c->bytes, &c->item, err);
+	if (c->left.n == 0)
+		BF_TRY(read_steps(c, err));
+	advance(&c->item, (BfPkSteps){1, c->left.key, c->left.row});
+	c->left.n--;
+	return BF_OK;
+}
+
+BfPkSteps
+bf_pk_block_skip(BfPkCursor *c, const BfPkKey *key)
+{
+	BfPkSteps passed = c->left;
+	BfPkItem last = c->item;
+
+	if (passed.n == 0)
+		return passed;
+	advance(&last, passed);
+	if (key != NULL && bf_pk_compare(&last.key, key) >= 0)
 	{
-		size_t shared = p[0], n = p[1], same = 0;
-
-		while (shared == matched && same < n && shared + same < key->len &&
-			   p[2 + same] == key->bytes[shared + same])
-			same++;
-		if (shared == matched &&
-			(shared + same == key->len || (same < n && p[2 + same] > key->bytes[shared + same])))
-			break;
-		matched += same;
-		p += 2 + n;
-		for (int numbers = 0; numbers < 2 && p < c->end; p++)
-			numbers += *p < 0x80;
+		passed.n = have_one_head(key, &last.key) && tail_of(key) > tail_of(&c->item.key)
+					   ? (int64_t) ((tail_of(key) - tail_of(&c->item.key) - 1) / passed.key)
+					   : 0;
+		last = c->item;
+		advance(&last, passed);
 	}
-	c->pos = p;
-	*found = p < c->end;
-	item->key = *key;
-	item->key.len = (uint8_t) matched;
-	return *found ? bf_pk_block_next(c, item, err) : BF_OK;
+	c->item = last;
+	c->left.n -= passed.n;
+	return passed;
+}
+
+BfStatus
+bf_pk_block_seek(BfPkCursor *c, const BfPkKey *key, bool *found, BfError *err)
+{
+	for (*found = false; !*found; *found = bf_pk_compare(&c->item.key, key) >= 0)
+	{
+		if (c->left.n > 0)
+			(void) bf_pk_block_skip(c, key);
+		if (!bf_pk_block_has_more(c))
+			return BF_OK;
+		BF_TRY(bf_pk_block_next(c, err));
+	}
+	return BF_OK;
 }

@@ -71,8 +71,7 @@ next_block(BifangRunReader *r)
 	items = DatumGetByteaPP(values[BIFANG_SLOT(BLOCK_ITEMS)]);
 	if (PointerGetDatum(items) != values[BIFANG_SLOT(BLOCK_ITEMS)])
 		r->copy = items;
-	r->block = bf_cursor(VARDATA_ANY(items), VARSIZE_ANY_EXHDR(items), 0);
-	r->item.key.len = 0;
+	r->block = (BfPkCursor){bf_cursor(VARDATA_ANY(items), VARSIZE_ANY_EXHDR(items), 0)};
 	return true;
 }
 
@@ -83,12 +82,12 @@ bifang_run_next(BifangRunReader *r)
 	const BfPkKey *wanted = r->wanted;
 	bool found = true;
 
-	if (r->block.pos == r->block.end && !next_block(r))
+	if (!bf_pk_block_has_more(&r->block) && !next_block(r))
 		return false;
 	r->wanted = NULL;
-	if ((wanted != NULL ? bf_pk_block_seek(&r->block, wanted, &r->item, &found, &err)
-						: bf_pk_block_next(&r->block, &r->item, &err)) == BF_OK &&
-		found && r->item.file < r->n_files)
+	if ((wanted != NULL ? bf_pk_block_seek(&r->block, wanted, &found, &err)
+						: bf_pk_block_next(&r->block, &err)) == BF_OK &&
+		found && r->block.item.file < r->n_files)
 		return true;
 	bf_error_clear(&err);
 	ereport(ERROR,
@@ -108,15 +107,13 @@ bifang_run_seek(BifangRunReader *r, const BifangIndexed *b, const BifangKeyRun *
 		bifang_run_begin(r, b, run, key, snap);
 		return bifang_run_next(r);
 	}
-	while (bf_pk_compare(&r->item.key, key) < 0)
-	{
-		for (; bf_pk_compare(&r->last, key) < 0; r->wanted = key)
-			if (!next_block(r))
-				return false;
-		if (!bifang_run_next(r))
+	if (bf_pk_compare(&r->block.item.key, key) >= 0)
+		return true;
+	while (bf_pk_compare(&r->last, key) < 0)
+		if (!next_block(r))
 			return false;
-	}
-	return true;
+	r->wanted = key;
+	return bifang_run_next(r);
 }
 
 void
@@ -158,16 +155,17 @@ bifang_run_create(const BifangKey *key, CommandId cid)
 static void
 write_block(BifangRunWriter *w)
 {
-	text *items = cstring_to_text_with_len((const char *) w->block.bytes, (int) w->block.len);
+	const BfView bytes = bf_pk_block_finish(&w->block);
+	text *items = cstring_to_text_with_len((const char *) bytes.ptr, (int) bytes.len);
 	BifangKeyDatum room;
 	Datum values[BLOCK_NATTS] = {Int64GetDatum(w->id), Int32GetDatum(w->n_blocks++),
-								 bifang_key_datum(&w->block.last, &room), PointerGetDatum(items)};
+								 bifang_key_datum(&w->block.last.key, &room),
+								 PointerGetDatum(items)};
 	bool nulls[BLOCK_NATTS] = {false};
 
 	(void) bifang_inserter_put(w->inserter, values, nulls, w->cid);
 	pfree(items);
-	bf_pk_fences_add_block(&w->fences, w->n_blocks, &w->block.last);
-	w->block.len = 0;
+	bf_pk_fences_add_block(&w->fences, w->n_blocks, &w->block.last.key);
 }
 
 void
@@ -176,6 +174,23 @@ bifang_run_add(BifangRunWriter *w, const BfPkItem *item)
 	while (!bf_pk_block_add(&w->block, item))
 		write_block(w);
 	w->n_items++;
+}
+
+/* A full block takes no steps, so the reader keeps them. */
+void
+bifang_run_add_following(BifangRunWriter *w, BifangRunReader *r, const BfPkKey *key)
+{
+	BfPkCursor ahead;
+	BfPkSteps steps;
+
+	if (r->block.left.n == 0)
+		return;
+	ahead = r->block;
+	steps = bf_pk_block_skip(&ahead, key);
+	if (steps.n == 0 || !bf_pk_block_add_steps(&w->block, steps))
+		return;
+	r->block = ahead;
+	w->n_items += steps.n;
 }
 
 void

@@ -67,11 +67,10 @@ extern BifangIndexed bifang_key_blocks_open(void);
 /* An iterator over the items of one sorted run of the key index. */
 typedef struct BifangRunReader
 {
-	BfPkItem item; /* the current item */
+	BfPkCursor block; /* has the current item */
 	int32 n_files;
 	Relation rel;
 	BifangRows rows;
-	BfCursor block;
 	const BfPkKey *wanted; /* the key to seek to; NULL once an item was read */
 	BifangKeyDatum from;
 	BifangKeyDatum fence;
@@ -104,6 +103,11 @@ typedef struct BifangRunWriter BifangRunWriter;
 extern BifangRunWriter *bifang_run_create(const BifangKey *key, CommandId cid);
 /* Appends an item to the key index's sorted run. Items must be added in the order of their keys. */
 extern void bifang_run_add(BifangRunWriter *w, const BfPkItem *item);
+/*
+ * Appends the items that follow the reader's current one evenly, as far as their keys are below
+ * `key`, which may be NULL. The current one must have been appended last, with any file.
+ */
+extern void bifang_run_add_following(BifangRunWriter *w, BifangRunReader *r, const BfPkKey *key);
 /*
  * Stores the key index's sorted run with its list of files, and frees the writer. The next command
  * sees the run.

@@ -52,8 +52,20 @@ choose_runs(List *runs, bool purge)
 static int
 compare_inputs(Datum a, Datum b, void *arg)
 {
-	return bf_pk_compare(&((const Input *) DatumGetPointer(b))->reader.item.key,
-						 &((const Input *) DatumGetPointer(a))->reader.item.key);
+	return bf_pk_compare(&((const Input *) DatumGetPointer(b))->reader.block.item.key,
+						 &((const Input *) DatumGetPointer(a))->reader.block.item.key);
+}
+
+/* The least key of all inputs but the first; NULL if there is no other. */
+static const BfPkKey *
+second_key(const binaryheap *heap)
+{
+	const int child =
+		heap->bh_size > 2 && compare_inputs(heap->bh_nodes[2], heap->bh_nodes[1], NULL) > 0 ? 2 : 1;
+
+	return child < heap->bh_size
+			   ? &((const Input *) DatumGetPointer(heap->bh_nodes[child]))->reader.block.item.key
+			   : NULL;
 }
 
 static void
@@ -67,11 +79,16 @@ copy_items(Input *inputs, int n, BifangRunWriter *to)
 	while (!binaryheap_empty(heap))
 	{
 		Input *least = (Input *) DatumGetPointer(binaryheap_first(heap));
-		BfPkItem item = least->reader.item;
+		BfPkItem item = least->reader.block.item;
 
 		item.file = least->numbers[item.file];
-		if (item.file >= 0)
+		if (item.file < 0)
+			(void) bf_pk_block_skip(&least->reader.block, NULL);
+		else
+		{
 			bifang_run_add(to, &item);
+			bifang_run_add_following(to, &least->reader, second_key(heap));
+		}
 		if (bifang_run_next(&least->reader))
 			binaryheap_replace_first(heap, PointerGetDatum(least));
 		else

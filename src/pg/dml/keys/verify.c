@@ -34,10 +34,10 @@ add_items(const BifangKeyIndex *x, const BifangKeyRun *run, uint64 *sums)
 
 	bifang_run_begin(&r, &blocks, run, NULL, x->snap);
 	while (bifang_run_next(&r))
-		if (bf_pk_compare(&last, &r.item.key) <= 0)
+		if (bf_pk_compare(&last, &r.block.item.key) <= 0)
 		{
-			sums[r.item.file] += hash_of(&r.item.key, r.item.row);
-			last = r.item.key;
+			sums[r.block.item.file] += hash_of(&r.block.item.key, r.block.item.row);
+			last = r.block.item.key;
 		}
 	bifang_run_end(&r);
 	bifang_indexed_close(blocks);

@@ -297,13 +297,13 @@ add_of_run(const BifangKeyIndex *x, List *places, const BifangIndexedRun *run, c
 	bifang_run_begin(&r, &x->blocks, &run->run, key, x->snap);
 	while (order <= 0 && bifang_run_next(&r))
 	{
-		int32 file = run->in_plan[r.item.file];
+		int32 file = run->in_plan[r.block.item.file];
 
-		order = bf_pk_compare(&r.item.key, key);
+		order = bf_pk_compare(&r.block.item.key, key);
 		if (order == 0 && file >= 0)
 			places = add_place(x, places,
 							   (BifangKeyPlace){.source = bifang_key_index_source(x, file),
-												.row = r.item.row,
+												.row = r.block.item.row,
 												.file = file});
 	}
 	bifang_run_end(&r);
@@ -383,8 +383,8 @@ add_of_load(const BifangKeyIndex *x, List *places, const BifangKeyRun *run, Snap
 	if (TransactionIdIsValid(run->running) && TransactionIdIsInProgress(run->running))
 		p.running = run->running;
 	bifang_run_begin(&r, &x->blocks, run, key, snap);
-	if (bifang_run_next(&r) && bf_pk_compare(&r.item.key, key) == 0)
-		p.row = r.item.row;
+	if (bifang_run_next(&r) && bf_pk_compare(&r.block.item.key, key) == 0)
+		p.row = r.block.item.row;
 	bifang_run_end(&r);
 	return p.row < 0 || (x->writes && is_lost(p.source.key, p.row)) ? places
 																	: add_place(x, places, p);

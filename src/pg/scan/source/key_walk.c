@@ -179,7 +179,7 @@ add_of_entries(BifangKeyWalk *w, const BfPkKey *key)
 static List *
 add_of_run(BifangKeyWalk *w, List *places, Cursor *c, const BfPkKey *key)
 {
-	const BfPkItem *item = &c->reader.item;
+	const BfPkItem *item = &c->reader.block.item;
 
 	c->has_ended = !bifang_run_seek(&c->reader, &w->index->blocks, c->run, key, w->snap);
 	for (; !c->has_ended && bf_pk_compare(&item->key, key) == 0;
