@@ -13,7 +13,6 @@
 
 struct BifangOptions;
 struct RelationData;
-struct TupleDescData;
 struct TupleTableSlot;
 
 /* Where the rows of one INSERT or COPY go that are for no lake table. */
@@ -23,9 +22,6 @@ struct BifangSink
 	void (*add)(BifangSink *sink, struct TupleTableSlot *row);
 	void (*end)(BifangSink *sink);
 };
-
-/* Gets one row; the values last until it returns. */
-typedef void (*BifangRowVisitor)(void *arg, const Datum *values, const bool *nulls);
 
 typedef struct BifangFormat
 {
@@ -45,10 +41,6 @@ typedef struct BifangFormat
 	const struct BifangLogColumns *log_columns; /* with `values`; see scan/source/values.h */
 	/* With `cluster`: how many topics the server's brokers show to o->userid. */
 	int32 (*count_topics)(const struct BifangOptions *o);
-	/* For COPY FROM: reads the files of a path without a foreign table, with assignment casts to
-	 * the columns' types. NULL: COPY does not read this format. */
-	void (*read_path)(const char *path, struct TupleDescData *columns, BifangRowVisitor visit,
-					  void *arg);
 } BifangFormat;
 
 static inline bool

@@ -63,28 +63,34 @@ bifang_utility_pass_hinted(const BifangUtility *u, void *stmt, BifangHint hint)
 }
 
 uint64
+bifang_utility_execute(const BifangUtility *u, PlannedStmt *plan, DestReceiver *dest)
+{
+	QueryDesc *run;
+	uint64 rows;
+
+	CommandCounterIncrement();
+	PushCopiedSnapshot(GetActiveSnapshot());
+	UpdateActiveSnapshotCommandId();
+	run = CreateQueryDesc(plan, u->text, GetActiveSnapshot(), InvalidSnapshot, dest, u->params,
+						  u->env, 0);
+	ExecutorStart(run, 0);
+	bifang_executor_run(run);
+	rows = plan->canSetTag ? run->estate->es_processed : 0;
+	ExecutorFinish(run);
+	ExecutorEnd(run);
+	FreeQueryDesc(run);
+	PopActiveSnapshot();
+	return rows;
+}
+
+uint64
 bifang_utility_run(const BifangUtility *u, Query *query, DestReceiver *dest)
 {
 	uint64 rows = 0;
 
 	bifang_foreach (Query, rewritten, QueryRewrite(query))
-	{
-		PlannedStmt *plan = bifang_plan_query(rewritten, u->text, 0, u->params);
-		QueryDesc *run;
-
-		CommandCounterIncrement();
-		PushCopiedSnapshot(GetActiveSnapshot());
-		UpdateActiveSnapshotCommandId();
-		run = CreateQueryDesc(plan, u->text, GetActiveSnapshot(), InvalidSnapshot, dest, u->params,
-							  u->env, 0);
-		ExecutorStart(run, 0);
-		bifang_executor_run(run);
-		rows += plan->canSetTag ? run->estate->es_processed : 0;
-		ExecutorFinish(run);
-		ExecutorEnd(run);
-		FreeQueryDesc(run);
-		PopActiveSnapshot();
-	}
+		rows +=
+			bifang_utility_execute(u, bifang_plan_query(rewritten, u->text, 0, u->params), dest);
 	return rows;
 }
 

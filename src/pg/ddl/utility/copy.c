@@ -7,22 +7,17 @@
 #include "catalog/pg_inherits.h"
 #include "commands/copy.h"
 #include "commands/defrem.h"
-#include "miscadmin.h"
 #include "parser/analyze.h"
-#include "rewrite/rewriteHandler.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 #include "utils/rel.h"
-#include "utils/rls.h"
 #include "utils/ruleutils.h"
 
-#include "read/format/copy_text.h"
 #include "pg/catalog/feeds.h"
 #include "pg/convert/literal.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/server/dump_script.h"
 #include "pg/server/sql.h"
-#include "pg/convert/declared.h"
 #include "pg/server/version.h"
 #include "store/uri.h"
 
@@ -34,10 +29,15 @@ path_of(const CopyStmt *stmt)
 	return stmt->filename != NULL && !stmt->is_program ? stmt->filename : "";
 }
 
-/* The columns that the statement copies. They have no domains and type modifiers, so that a value
- * is rounded and checked when it enters the table. */
-static TupleDesc
-columns_of(const CopyStmt *stmt, Relation rel)
+static bool
+has_suffix(const char *path, const char *suffix)
+{
+	return strlen(path) >= strlen(suffix) &&
+		   pg_strcasecmp(path + strlen(path) - strlen(suffix), suffix) == 0;
+}
+
+TupleDesc
+bifang_utility_copy_columns(const CopyStmt *stmt, Relation rel)
 {
 	const List *attnums = CopyGetAttnums(RelationGetDescr(rel), rel, stmt->attlist);
 	TupleDesc columns = CreateTemplateTupleDesc(list_length(attnums));
@@ -45,27 +45,26 @@ columns_of(const CopyStmt *stmt, Relation rel)
 	for (int i = 0; i < columns->natts; i++)
 	{
 		Form_pg_attribute att = TupleDescAttr(RelationGetDescr(rel), list_nth_int(attnums, i) - 1);
+		int32 typmod = att->atttypmod;
+		const Oid type = getBaseTypeAndTypmod(att->atttypid, &typmod);
 
-		TupleDescInitEntry(columns, (AttrNumber) (i + 1), NameStr(att->attname),
-						   getBaseType(att->atttypid), -1, att->attndims);
+		TupleDescInitEntry(columns, (AttrNumber) (i + 1), NameStr(att->attname), type, typmod,
+						   att->attndims);
+		TupleDescInitEntryCollation(columns, (AttrNumber) (i + 1), att->attcollation);
 	}
 	bifang_finish_descriptor(columns);
 	return columns;
 }
 
-static char *
-list_of(TupleDesc columns, bool with_types)
+char *
+bifang_utility_copy_names(TupleDesc columns)
 {
 	StringInfoData s;
 
 	initStringInfo(&s);
 	for (int i = 0; i < columns->natts; i++)
-	{
-		Form_pg_attribute att = TupleDescAttr(columns, i);
-
-		appendStringInfo(&s, "%s%s %s", i > 0 ? ", " : "", quote_identifier(NameStr(att->attname)),
-						 with_types ? bifang_type_sql(att->atttypid, -1, att->attndims) : "");
-	}
+		appendStringInfo(&s, "%s%s", i > 0 ? ", " : "",
+						 quote_identifier(NameStr(TupleDescAttr(columns, i)->attname)));
 	return s.data;
 }
 
@@ -86,7 +85,7 @@ copy_as_query(CopyStmt *stmt)
 	Relation rel = table_openrv(stmt->relation, AccessShareLock);
 
 	stmt->query = bifang_utility_parse(psprintf(
-		"SELECT %s FROM %s%s", list_of(columns_of(stmt, rel), false),
+		"SELECT %s FROM %s%s", bifang_utility_copy_names(bifang_utility_copy_columns(stmt, rel)),
 		has_rows_in_children(rel) ? "" : "ONLY ", bifang_qualified_name(RelationGetRelid(rel))));
 	stmt->relation = NULL;
 	stmt->attlist = NIL;
@@ -103,59 +102,6 @@ analyze(const BifangUtility *u, Node *stmt)
 }
 
 /* ---- Parquet ---- */
-
-/* PostgreSQL's COPY refuses an updatable view and a table with row-level security. */
-static bool
-needs_insert(Relation rel)
-{
-	if (rel->rd_rel->relkind == RELKIND_VIEW)
-		return rel->trigdesc == NULL || !rel->trigdesc->trig_insert_instead_row;
-	return check_enable_rls(RelationGetRelid(rel), InvalidOid, false) == RLS_ENABLED;
-}
-
-/* Returns NULL if a rule would fire. */
-static Query *
-insert_for(const BifangUtility *u, const CopyStmt *stmt, Oid relid, TupleDesc columns)
-{
-	InsertStmt *insert =
-		castNode(InsertStmt, bifang_utility_parse(psprintf(
-								 "INSERT INTO %s (%s) OVERRIDING SYSTEM VALUE SELECT * FROM "
-								 "bifang.read_parquet(%s) AS %s (%s)",
-								 bifang_qualified_name(relid), list_of(columns, false),
-								 quote_literal_cstr(stmt->filename),
-								 quote_identifier(get_rel_name(relid)), list_of(columns, true))));
-	const List *rewritten;
-	Query *query;
-
-	castNode(SelectStmt, insert->selectStmt)->whereClause = copyObjectImpl(stmt->whereClause);
-	query = analyze(u, (Node *) insert);
-	rewritten = QueryRewrite(copyObjectImpl(query));
-	return list_length(rewritten) == 1 &&
-				   linitial_node(Query, rewritten)->querySource == QSRC_ORIGINAL
-			   ? query
-			   : NULL;
-}
-
-static void
-import_parquet(const BifangUtility *u, CopyStmt *stmt)
-{
-	Relation rel = table_openrv(stmt->relation, AccessShareLock);
-	TupleDesc columns = columns_of(stmt, rel);
-	Query *insert = needs_insert(rel) ? insert_for(u, stmt, RelationGetRelid(rel), columns) : NULL;
-	BifangHint hint = {ERRCODE_UNDEFINED_FILE, "The files must exist and have all columns. To copy "
-											   "only some, write COPY name (a, b) FROM."};
-	ErrorContextCallback context = {error_context_stack, bifang_utility_add_hint, &hint};
-
-	if (!rel->rd_islocaltemp)
-		PreventCommandIfReadOnly("COPY FROM");
-	table_close(rel, NoLock);
-	error_context_stack = &context;
-	if (insert != NULL)
-		bifang_utility_complete(u, CMDTAG_COPY, bifang_utility_run(u, insert, None_Receiver));
-	else
-		bifang_utility_copy_parquet(u, stmt, columns);
-	error_context_stack = context.previous;
-}
 
 static char *
 text_of(Query *query)
@@ -205,7 +151,7 @@ copy_parquet(const BifangUtility *u, CopyStmt *stmt, DefElem *format)
 						errmsg("COPY of Parquet needs a file on the server, or a URI"),
 						errhint("For a file of the client, use FORMAT csv.")));
 	if (stmt->is_from)
-		import_parquet(u, stmt);
+		bifang_utility_copy_parquet(u, stmt);
 	else
 		export_parquet(u, stmt, compression);
 }
@@ -218,9 +164,9 @@ format_of(CopyStmt *stmt)
 {
 	DefElem *format = bifang_option_in(stmt->options, "format");
 	const char *path = path_of(stmt);
-	const bool is_parquet = bf_copy_has_suffix(path, ".parquet");
+	const bool is_parquet = has_suffix(path, ".parquet");
 
-	if (format != NULL || !(is_parquet || bf_copy_has_suffix(path, ".csv")))
+	if (format != NULL || !(is_parquet || has_suffix(path, ".csv")))
 		return format;
 	if (bf_is_uri(path))
 	{
@@ -282,7 +228,7 @@ bifang_utility_copy(const BifangUtility *u, Node *stmt)
 	if (reads_ours)
 		copy_as_query(copy);
 	if (bf_is_uri(path_of(copy)) &&
-		(bf_copy_has_suffix(copy->filename, ".gz") || bf_copy_has_suffix(copy->filename, ".zst")))
+		(has_suffix(copy->filename, ".gz") || has_suffix(copy->filename, ".zst")))
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("COPY does not compress or decompress text"),
 						errhint("Read such a file through a foreign table with the format 'csv', "

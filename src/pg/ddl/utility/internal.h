@@ -25,6 +25,8 @@ extern void bifang_utility_pass_hinted(const BifangUtility *u, void *stmt, Bifan
 extern void bifang_utility_add_hint(void *hint);
 /* Runs an analyzed query, which it changes, and returns the number of its rows. */
 extern uint64 bifang_utility_run(const BifangUtility *u, Query *query, DestReceiver *dest);
+/* Runs a plan as the next command, and returns the number of its rows. */
+extern uint64 bifang_utility_execute(const BifangUtility *u, PlannedStmt *plan, DestReceiver *dest);
 extern void bifang_utility_complete(const BifangUtility *u, CommandTag tag, uint64 rows);
 /* Looks up a foreign table of this wrapper without locking it. InvalidOid if there is none. */
 extern Oid bifang_utility_table(const RangeVar *name);
@@ -171,12 +173,18 @@ extern void bifang_utility_alter_lake(const BifangUtility *u, AlterTableStmt *al
 
 extern bool bifang_utility_copy(const BifangUtility *u, Node *stmt);
 
+/* Returns the columns that a COPY names, with the base types of domains. See copy.c. */
+extern TupleDesc bifang_utility_copy_columns(const CopyStmt *stmt, Relation rel);
+/* Returns their names as a list of SQL. */
+extern char *bifang_utility_copy_names(TupleDesc columns);
+
+/* Runs a COPY FROM of Parquet files. See copy_parquet.c. */
+extern void bifang_utility_copy_parquet(const BifangUtility *u, const CopyStmt *stmt);
+
 /* COPY through a temporary file. See staging.c. */
 
 /* Runs a COPY whose file is in an object store, through a temporary file. */
 extern void bifang_utility_copy_staged(const BifangUtility *u, CopyStmt *stmt);
-/* Runs a COPY FROM of Parquet files, whose values are read with the types of `columns`. */
-extern void bifang_utility_copy_parquet(const BifangUtility *u, CopyStmt *stmt, TupleDesc columns);
 /* Runs a query through COPY TO, and returns its result, which is a single number. */
 extern uint64 bifang_utility_copy_number(const BifangUtility *u, const char *query);
 

@@ -1,25 +1,19 @@
 /*
- * pg/ddl/utility/staging.c: COPY to and from a store, and from Parquet.
+ * pg/ddl/utility/staging.c: COPY to and from a store.
  *
  * PostgreSQL's COPY runs on a temporary file, so all its options and checks stay its own.
  */
 #include "pg/ddl/utility/internal.h"
 
 #include "catalog/pg_authid.h"
-#include "mb/pg_wchar.h"
 #include "miscadmin.h"
 #include "storage/fd.h"
 #include "utils/acl.h"
 #include "utils/builtins.h"
-#include "utils/lsyscache.h"
 #include "utils/wait_event.h"
 
-#include "read/format/copy_text.h"
 #include "io/publish.h"
 #include "io/source.h"
-#include "pg/catalog/option/formats.h"
-#include "pg/convert/literal.h"
-#include "pg/ddl/options/table_options.h"
 #include "pg/catalog/store/access.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
@@ -27,7 +21,6 @@
 #include "pg/server/host.h"
 
 #define PIECE_BYTES (8 << 20)
-#define LINES_BYTES (256 << 10)
 
 static void
 refuse_file(File file)
@@ -41,8 +34,6 @@ path_of(File file)
 {
 	return psprintf("%s/%s", DataDir, FilePathName(file));
 }
-
-/* ---- stores ---- */
 
 static void
 download(BfArena *a, BfFileRef from, File to, char *piece)
@@ -114,84 +105,6 @@ bifang_utility_copy_staged(const BifangUtility *u, CopyStmt *stmt)
 	FileClose(file);
 	pfree(piece);
 	bifang_arena_free(a);
-}
-
-/* ---- Parquet ---- */
-
-/* Rows in COPY's text format. */
-typedef struct Lines
-{
-	File file;
-	int64 written;
-	StringInfoData text;
-	int n_columns;
-	FmgrInfo *outputs;
-} Lines;
-
-static void
-write_lines(Lines *l)
-{
-	if (l->text.len > 0 && FileWrite(l->file, l->text.data, l->text.len, l->written,
-									 WAIT_EVENT_COPY_FILE_WRITE) != l->text.len)
-		refuse_file(l->file);
-	l->written += l->text.len;
-	resetStringInfo(&l->text);
-}
-
-static void
-add_escaped(StringInfo to, const char *value)
-{
-	enlargeStringInfo(to, (int) bf_copy_escape(value, NULL));
-	to->len += (int) bf_copy_escape(value, to->data + to->len);
-}
-
-static void
-add_line(void *arg, const Datum *values, const bool *nulls)
-{
-	Lines *l = arg;
-
-	for (int i = 0; i < l->n_columns; i++)
-	{
-		if (i > 0)
-			appendStringInfoCharMacro(&l->text, '\t');
-		if (nulls[i])
-			appendStringInfoString(&l->text, "\\N");
-		else
-			add_escaped(&l->text, OutputFunctionCall(&l->outputs[i], values[i]));
-	}
-	appendStringInfoCharMacro(&l->text, '\n');
-	if (l->text.len >= LINES_BYTES)
-		write_lines(l);
-}
-
-void
-bifang_utility_copy_parquet(const BifangUtility *u, CopyStmt *stmt, TupleDesc columns)
-{
-	ErrorContextCallback context = {error_context_stack, name_uri, stmt->filename};
-	Lines l = {.file = OpenTemporaryFile(false), .n_columns = columns->natts};
-	int level = bifang_literal_begin(BIFANG_LITERAL_STYLES);
-
-	initStringInfo(&l.text);
-	l.outputs = palloc((Size) l.n_columns * sizeof *l.outputs);
-	for (int i = 0; i < l.n_columns; i++)
-	{
-		Oid output;
-		bool is_varlena;
-
-		getTypeOutputInfo(TupleDescAttr(columns, i)->atttypid, &output, &is_varlena);
-		fmgr_info(output, &l.outputs[i]);
-	}
-	bifang_format_find("parquet")->read_path(stmt->filename, columns, add_line, &l);
-	write_lines(&l);
-	bifang_literal_end(level);
-	stmt->filename = path_of(l.file);
-	stmt->options = list_make1(bifang_option_change("encoding", GetDatabaseEncodingName()));
-	level = bifang_literal_begin(BIFANG_LITERAL_INPUT);
-	error_context_stack = &context;
-	bifang_utility_pass(u, stmt);
-	error_context_stack = context.previous;
-	bifang_literal_end(level);
-	FileClose(l.file);
 }
 
 uint64

@@ -80,6 +80,13 @@ extern BfFeed *bifang_lanes_load(BifangLanes *l);
 extern void bifang_lanes_convert(BifangScan *s, BifangColumn *c, const BifangField *field,
 								 BfScanConversion *to);
 
+/* Makes the lanes of a field of the Datums of the feed's rows. It allocates in the current context.
+ */
+extern void bifang_lanes_put(BfScanConversion *to, const BifangField *field, const Datum *values,
+							 const bool *isnull);
+
+/* Sets the rules for all lanes of a column's field. */
+extern void bifang_lane_rules(const BifangColumn *c, const BifangField *field, BfFeedRule *rules);
 /* Which values of the column are taken straight from the vector. */
 extern BfFeedRule bifang_lane_rule(const BifangColumn *c);
 /* Sets a rule for each member lane of the tree. */

@@ -133,6 +133,23 @@ bifang_lane_member_rules(const BifangColumn *c, const BfMemberTree *tree, BfFeed
 	bf_feed_member_rules(tree, rules);
 }
 
+void
+bifang_lane_rules(const BifangColumn *c, const BifangField *field, BfFeedRule *rules)
+{
+	if (field->form.members != NULL)
+	{
+		bifang_lane_member_rules(c, field->form.members, rules);
+		return;
+	}
+	*rules = bifang_lane_rule(c);
+	if (!bifang_form_is_scaled(&field->form))
+		return;
+	rules[0].overflows = true;
+	rules[0].low++;
+	rules[0].high--;
+	rules[1] = (BfFeedRule){.kind = BF_LANE_BYTES};
+}
+
 bool
 bifang_lane_value(const BifangForm *form, int64 value, BfType type, BfValue *out)
 {
@@ -200,10 +217,9 @@ bifang_scan_needed_column(const BifangScan *s, AttrNumber attnum)
 }
 
 static void
-put_row(BfScanConversion *to, const BifangField *field, const BifangColumn *c, int32 row,
-		BfCell *cells)
+put_row(BfScanConversion *to, const BifangField *field, NullableDatum d, int32 row, BfCell *cells)
 {
-	bifang_field_cells(field, (NullableDatum){c->values[row], c->isnull[row]}, cells);
+	bifang_field_cells(field, d, cells);
 	for (int32 i = 0; i < bifang_field_lanes(field); i++)
 	{
 		BfView *bytes = &cells[i].v.view;
@@ -217,19 +233,27 @@ put_row(BfScanConversion *to, const BifangField *field, const BifangColumn *c, i
 }
 
 void
+bifang_lanes_put(BfScanConversion *to, const BifangField *field, const Datum *values,
+				 const bool *isnull)
+{
+	BfCell *cells = palloc(bifang_field_lanes(field) * sizeof *cells);
+
+	for (int32 row = 0; row < to->feed->n; row++)
+		put_row(to, field, (NullableDatum){values[row], isnull[row]}, row, cells);
+	for (int32 i = 0; i < bifang_field_lanes(field); i++)
+		to->feed->lanes[to->input + i] = bf_lane_close(&to->feed->inputs[to->input + i].room,
+													   bifang_field_kind(field, i), to->feed->n);
+}
+
+void
 bifang_lanes_convert(BifangScan *s, BifangColumn *c, const BifangField *field, BfScanConversion *to)
 {
 	const BifangRowNumbers rows = {.list = to->feed->list, .n = to->feed->n};
-	BfCell *cells = palloc(bifang_field_lanes(field) * sizeof *cells);
 
 	s->open.batch = to->batch;
 	to->too_large = bifang_scan_rows_that_fit(s, c, &rows) < rows.n;
 	if (to->too_large)
 		return;
 	bifang_scan_fill_column(s, c, &rows);
-	for (int32 row = 0; row < rows.n; row++)
-		put_row(to, field, c, row, cells);
-	for (int32 i = 0; i < bifang_field_lanes(field); i++)
-		to->feed->lanes[to->input + i] = bf_lane_close(&to->feed->inputs[to->input + i].room,
-													   bifang_field_kind(field, i), rows.n);
+	bifang_lanes_put(to, field, c->values, c->isnull);
 }

@@ -108,24 +108,10 @@ plan_run(Supply *s, const BfLaneFilter *filters, int32 n_filters)
 	s->had_keys = scan->pred.keys != NIL || (goes_on && s->had_keys);
 	(void) bifang_scan_work(scan, s->spec.estate->es_snapshot);
 	for (int32 i = 0; i < s->spec.n_lanes; i++)
-	{
-		if (s->fields[i] != NULL && s->columns[i] == NULL)
-		{
+		if (s->columns[i] != NULL)
+			bifang_lane_rules(s->columns[i], s->fields[i], &s->rules[i]);
+		else if (s->fields[i] != NULL)
 			s->rules[i] = (BfFeedRule){.kind = BF_LANE_FLOAT, .draws = true, .plus = new_seed()};
-			continue;
-		}
-		if (s->fields[i] != NULL && s->fields[i]->form.members != NULL)
-		{
-			bifang_lane_member_rules(s->columns[i], s->fields[i]->form.members, &s->rules[i]);
-			i += bifang_field_lanes(s->fields[i]) - 1;
-			continue;
-		}
-		s->rules[i] = s->fields[i] == NULL ? (BfFeedRule){.kind = BF_LANE_BYTES}
-										   : bifang_lane_rule(s->columns[i]);
-		s->rules[i].overflows = s->fields[i] != NULL && bifang_form_is_scaled(&s->fields[i]->form);
-		s->rules[i].low += s->rules[i].overflows;
-		s->rules[i].high -= s->rules[i].overflows;
-	}
 	MemoryContextSwitchTo(old);
 }
 

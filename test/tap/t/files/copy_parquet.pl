@@ -56,6 +56,33 @@ like(sql("CREATE RULE r AS ON INSERT TO other DO INSTEAD NOTHING; COPY v FROM $f
 is(sql("CREATE ROLE r IN ROLE pg_read_server_files; GRANT INSERT ON other TO r; ALTER TABLE other ENABLE ROW LEVEL SECURITY; CREATE POLICY p ON other WITH CHECK (id < 3);
 	SET ROLE r; COPY other FROM $file; COPY other FROM $file WHERE id = 1; COPY d (id) FROM $file; RESET ROLE; SELECT count(*) FROM other") =~ s/:.*//grx, "3\n42501\n42501", 'policies and privileges hold');
 
+# ---- large files
+
+sql("COPY (SELECT g AS id, g / 7.0::float8 AS f, (g / 1000.0)::numeric(9,3) AS n, repeat('é', g % 5) AS s, timestamp '2026-01-01' + g * interval '0.3 s' AS ts,
+	ARRAY[g] AS a FROM generate_series(1, 100000) g) TO $file;
+	CREATE TABLE wanted (id bigint, f real, n numeric(9,1), s char(4), ts timestamp(0), a bigint[], k int GENERATED ALWAYS AS IDENTITY, d text DEFAULT 'x');
+	INSERT INTO wanted SELECT * FROM bifang.read_parquet('$dir/file') AS f (id int, f float8, n numeric(9,3), s text, ts timestamp, a int[]);
+	CREATE FUNCTION tell() RETURNS trigger LANGUAGE plpgsql AS \$\$ BEGIN INSERT INTO other VALUES (-1); RETURN NULL; END \$\$");
+my $columns = '(id, f, n, s, ts, a)';
+for my $case ([ 'a heap table', q{} ], [ 'a lake table', 'USING bifang' ], [ 'a lake table, by rows', 'USING bifang; SET bifang.enable_batch_load = off' ],
+	[ 'partitions', 'PARTITION BY HASH (id); CREATE TABLE x0 PARTITION OF x FOR VALUES WITH (MODULUS 2, REMAINDER 0) USING bifang;
+		CREATE TABLE x1 PARTITION OF x FOR VALUES WITH (MODULUS 2, REMAINDER 1)' ])
+{
+	my ($name, $kind) = @{$case};
+
+	is(sql("CREATE TABLE x (LIKE wanted INCLUDING DEFAULTS INCLUDING IDENTITY) $kind; TRUNCATE other; SET work_mem = '1MB'; SET temp_file_limit = 0;
+		CREATE TRIGGER t AFTER INSERT ON x EXECUTE FUNCTION tell(); COPY x $columns FROM $file;\n\\echo :ROW_COUNT\nRESET ALL;
+		SELECT count(*), (SELECT count(*) FROM other) FROM (TABLE x INTERSECT TABLE wanted) s"), "100000\n100000|1", "$name takes rounded values without a temporary file");
+	is(sql("TRUNCATE x; COPY x $columns FROM $file WHERE n = 0.1 AND d = 'x'; SELECT count(*), min(k) - min(id) FROM x"), '100|100000', "$name: WHERE sees rounded values");
+	sql('DROP TABLE x');
+}
+for my $kind (q{}, 'USING bifang')
+{
+	like(($node->psql('postgres', "CREATE TABLE x (id int, s varchar(3)) $kind; COPY x FROM $file"))[2], qr/too\ long.*file\ "[^"]*file",\ row\ 4,\ column\ s/sx,
+		"an error names the file, the row and the column $kind");
+	sql('DROP TABLE x');
+}
+
 # ---- dimensions
 
 sql(q{CREATE TABLE matrix (id int, m int[][]) USING bifang; INSERT INTO matrix VALUES (1, '{{1},{2}}'); CREATE TABLE heap_matrix (id int, m int[][]); INSERT INTO heap_matrix TABLE matrix;

@@ -172,7 +172,7 @@ SKIP:
 				[ 'DDL,CREATE', 'CREATE TABLE au (LIKE model INCLUDING COMMENTS) USING bifang' ], [ 'DDL,ALTER TABLE', 'ALTER TABLE au ADD PRIMARY KEY (id)' ],
 				[ 'DDL,', 'CREATE TABLE au2 USING bifang AS TABLE au' ], [ 'DDL,CREATE TABLE', 'CREATE TABLE au3 ()' ], [ 'MISC,VACUUM', 'VACUUM ANALYZE au, au3' ],
 				[ 'MISC,BEGIN', 'BEGIN' ], [ 'MISC,LOCK TABLE', 'LOCK au, au3, au2' ], [ 'MISC,COMMIT', 'COMMIT' ],
-				[ 'READ,', "COPY au TO '$dir/au' (FORMAT parquet)" ], [ 'WRITE,COPY', "COPY au FROM '$dir/au' (FORMAT parquet)" ], [ 'DDL,DROP TABLE', 'DROP TABLE au, au2, au3' ]);
+				[ 'READ,', "COPY au TO '$dir/au' (FORMAT parquet)" ], [ 'WRITE,', "COPY au FROM '$dir/au' (FORMAT parquet)" ], [ 'DDL,DROP TABLE', 'DROP TABLE au, au2, au3' ]);
 			my $log = complaints(join ";\n", $extension, q{SET pgaudit.log = 'all'; SET pgaudit.log_client = on; SET pgaudit.log_level = warning}, map { $_->[1] } @statements);
 			my @missing = grep { $log !~ /AUDIT:[ ]SESSION,\d+,\d+,\Q$_->[0]\E.*\Q$_->[1]\E/x } @statements;
 

@@ -351,14 +351,14 @@ rewrite_statement(PlannedStmt *stmt, bool scrolls)
 bool
 bifang_vectors_may_gain(const PlannedStmt *stmt)
 {
-	bool has_foreign_table = false;
+	bool may_read_ours = false;
 
 	bifang_foreach_node (RangeTblEntry, rte, IsParallelWorker() ? NIL : stmt->rtable)
 		if (bifang_entry_has_candidates(rte))
 			return true;
-		else if (rte->relkind == RELKIND_FOREIGN_TABLE)
-			has_foreign_table = true;
-	if (!has_foreign_table)
+		else if (rte->relkind == RELKIND_FOREIGN_TABLE || rte->rtekind == RTE_NAMEDTUPLESTORE)
+			may_read_ours = true;
+	if (!may_read_ours)
 		return false;
 	bifang_foreach (Plan, plan, lcons(stmt->planTree, list_copy(stmt->subplans)))
 		if (plan != NULL &&

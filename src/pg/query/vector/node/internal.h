@@ -95,6 +95,11 @@ extern BifangFragment *bifang_build_scan(BifangNode *n, PlanState *ps,
 extern BifangFragment *
 bifang_build_rows(BifangNode *n, PlanState *ps, const Bitmapset *columns, bool rewinds);
 
+/* The files of a COPY FROM as a source. Returns NULL if only the executor can compute its columns.
+ * See scan.c. */
+extern BifangFragment *bifang_build_copy(BifangNode *n, PlanState *ps,
+										 const BifangNodeDemands *place, const Bitmapset *columns);
+
 /* ---- Append and MergeAppend (append.c) ---- */
 
 /* Returns the PlanStates below an Append or a MergeAppend. */

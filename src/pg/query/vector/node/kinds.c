@@ -3,6 +3,8 @@
  */
 #include "pg/query/vector/node/internal.h"
 
+#include "pg/scan/source/copy.h"
+
 #include "miscadmin.h"
 
 #include "pg/query/executor/node.h"
@@ -47,6 +49,8 @@ fragment_of(BifangNode *reader, PlanState *ps, const BifangNodeDemands *place,
 		f = bifang_build_append(reader, ps, place, want);
 	else if (bifang_scan_of(ps) != NULL)
 		f = bifang_build_scan(reader, ps, place, want);
+	else if (bifang_copy_files_of(ps->plan) != NULL)
+		f = bifang_build_copy(reader, ps, place, want.columns);
 	return f;
 }
 

@@ -12,6 +12,7 @@
 #include "utils/lsyscache.h"
 
 #include "pg/query/fdw.h"
+#include "pg/scan/source/copy.h"
 #include "pg/server/built_in.h"
 #include "pg/server/lists.h"
 
@@ -49,7 +50,7 @@ reads_ours(Plan *plan, const List *subplans, Bitmapset **seen)
 	bifang_foreach (Plan *, input, bifang_plan_inputs(plan))
 		if (reads_ours(*input, subplans, seen))
 			return true;
-	return bifang_plan_is_our_scan(plan);
+	return bifang_plan_is_our_scan(plan) || bifang_copy_files_of(plan) != NULL;
 }
 
 bool

@@ -13,6 +13,8 @@
 #include "pg/query/planner/plan.h"
 #include "pg/query/planner/top.h"
 #include "pg/query/vector/node/aggregate_cache.h"
+#include "pg/scan/source/copy.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
 
@@ -212,4 +214,25 @@ bifang_build_scan(BifangNode *n, PlanState *ps, const BifangNodeDemands *place,
 	f->fields = list_truncate(f->fields, n_fields);
 	f->in_order = true;
 	return bifang_finish(n, f, later, targets);
+}
+
+BifangFragment *
+bifang_build_copy(BifangNode *n, PlanState *ps, const BifangNodeDemands *place,
+				  const Bitmapset *columns)
+{
+	List *targets = bifang_targets(ps->plan, columns);
+	BifangFragment *f = bifang_fragment_new(n->engine, &n->css.ss);
+	BfScanning how = {0};
+
+	if (bifang_expression_refusal(list_make2(ps->plan->qual, targets), place, false) != NULL)
+		return NULL;
+	bifang_foreach_node (TargetEntry, column, ((const CustomScan *) ps->plan)->custom_scan_tlist)
+		f->outputs =
+			lappend(f->outputs, bifang_fragment_append(f, bifang_field_of((Node *) column->expr)));
+	how.inputs = bifang_fragment_shape(f);
+	how.n_outputs = how.inputs.n_lanes;
+	how.supply = bifang_copy_supply(bifang_copy_files_of(ps->plan), f->fields, how.n_outputs);
+	BIFANG_CALL(bf_scan_new, n->engine->core, &how, &f->op);
+	f->in_order = true;
+	return bifang_finish(n, f, ps->plan->qual, targets);
 }

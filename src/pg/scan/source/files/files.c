@@ -153,7 +153,6 @@ const BifangKind bifang_file_kinds[] = {
 				.is = "plain Parquet files",
 				.file_format = &bf_format_parquet,
 				.option_groups = BF_OPTIONS_PLAIN_FILES | BF_OPTIONS_CHECKSUMS,
-				.read_path = bifang_files_read_path,
 				LOCATION},
 	 .tiers = bf_scan_file_tiers,
 	 FUNCTIONS,

@@ -68,9 +68,26 @@ extern void bifang_flat_declare(BifangFilesWork *work, const BifangOptions *o);
 extern const BfInference *bifang_files_schema(BifangListing *listing, const BifangOptions *o,
 											  const char *table, List *paths, BfError *err);
 
-/* functions.c; of BifangFormat */
-extern void
-bifang_files_read_path(const char *path, TupleDesc columns, BifangRowVisitor visit, void *arg);
+/* path.c */
+
+/* The Parquet files of a path, which no foreign table describes. */
+typedef struct BifangPath
+{
+	BifangOptions options;
+	BfFileSet set; /* without its files */
+	BifangListing *listing;
+	TupleDesc desc; /* the columns that are read, as is the next */
+	BifangFileColumn *columns;
+} BifangPath;
+
+/* Checks the user's role. An error names the function. */
+extern void bifang_path_begin(const char *path, const char *function, BifangPath *out);
+/* Sets the columns that are read, and returns the names of the files. */
+extern List *bifang_path_choose(BifangPath *p, TupleDesc desc);
+extern BfOpenFile *bifang_path_open(BifangPath *p, BfArena *a, const char *path);
+/* Returns a reader of a whole file, and sets *fields to what the file has for each column. */
+extern BfReader *
+bifang_path_read(BifangPath *p, BfArena *a, const char *path, const BfField **fields);
 
 /* prune.c; of BifangKind */
 extern void bifang_files_prune(BifangScan *s);
