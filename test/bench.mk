@@ -8,6 +8,14 @@ bench-mirror: stage ## Mirrors beside a subscription, and a large copy (PARTS="s
 bench-dashboard: stage ## Refreshes of a dashboard with and without the aggregate cache, beside DuckDB (DAYS=100)
 	@test/bench/dashboard.sh
 
+.PHONY: bench-billion
+bench-billion: stage ## One table with a key at 100 million and at a billion rows (DAYS="10 100", of 10 million rows each)
+	@test/bench/billion.sh
+
+.PHONY: bench-copy
+bench-copy: stage ## COPY FROM of Parquet beside INSERT ... SELECT of the same file (ROWS=3000000)
+	@test/bench/copy_parquet.sh
+
 .PHONY: bench-retention
 bench-retention: stage ## The WAL and CPU time of deleting whole partitions, and of other large deletes (ROWS=3000000)
 	@test/bench/retention.sh
