@@ -50,6 +50,8 @@
  *     rows      {"a": 7}  {}  {}  {"a": 9}  {"a": 4}
  *     presence  gaps 0 2 0, or bits 1 0 0 1 1         chunk  7 9 4
  *
+ * The text of a numeric counts as a document that is a number, so its block has only one node.
+ *
  * The documents are authoritative. A reader uses them alone if the version is unknown or a checksum
  * of the directory is wrong, as it is after another program has changed the footer.
  */
