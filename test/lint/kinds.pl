@@ -11,7 +11,7 @@ chdir "$FindBin::Bin/../.." or die;
 
 except(map({ "src/pg/$_: \"offload\" is the word of a format" } qw(maintain/offload.c server/progress.c worker/job.c)), # a job, and its directory
 	map({ "src/pg/$_: \"postgres\" is the word of a format" } qw(convert/literal.c server/sql.c)), # a style of intervals
-	map({ "src/pg/ddl/utility/$_: \"parquet\" is the word of a format" } qw(copy.c staging.c)), # of COPY
+	'src/pg/ddl/utility/copy.c: "parquet" is the word of a format', # of COPY
 	'src/pg/admin/inspect/show_files.c: "parquet" is the word of a format', # of bifang.parquet_metadata()
 	map({ "src/pg/ddl/utility/create.c: $_" } '"iceberg" is the word of a format', 'a kind of tables is told by comparing "iceberg"'), # an access method
 	'src/pg/scan/read/import.c: formats or kinds are compared'); # with the default, whichever that is

@@ -41,6 +41,7 @@ typedef struct BifangFormat
 	const struct BifangLogColumns *log_columns; /* with `values`; see scan/source/values.h */
 	/* With `cluster`: how many topics the server's brokers show to o->userid. */
 	int32 (*count_topics)(const struct BifangOptions *o);
+	const struct BifangPathCalls *paths; /* for COPY FROM; see scan/source/path.h. May be NULL. */
 } BifangFormat;
 
 static inline bool

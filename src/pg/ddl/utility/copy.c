@@ -36,38 +36,6 @@ has_suffix(const char *path, const char *suffix)
 		   pg_strcasecmp(path + strlen(path) - strlen(suffix), suffix) == 0;
 }
 
-TupleDesc
-bifang_utility_copy_columns(const CopyStmt *stmt, Relation rel)
-{
-	const List *attnums = CopyGetAttnums(RelationGetDescr(rel), rel, stmt->attlist);
-	TupleDesc columns = CreateTemplateTupleDesc(list_length(attnums));
-
-	for (int i = 0; i < columns->natts; i++)
-	{
-		Form_pg_attribute att = TupleDescAttr(RelationGetDescr(rel), list_nth_int(attnums, i) - 1);
-		int32 typmod = att->atttypmod;
-		const Oid type = getBaseTypeAndTypmod(att->atttypid, &typmod);
-
-		TupleDescInitEntry(columns, (AttrNumber) (i + 1), NameStr(att->attname), type, typmod,
-						   att->attndims);
-		TupleDescInitEntryCollation(columns, (AttrNumber) (i + 1), att->attcollation);
-	}
-	bifang_finish_descriptor(columns);
-	return columns;
-}
-
-char *
-bifang_utility_copy_names(TupleDesc columns)
-{
-	StringInfoData s;
-
-	initStringInfo(&s);
-	for (int i = 0; i < columns->natts; i++)
-		appendStringInfo(&s, "%s%s", i > 0 ? ", " : "",
-						 quote_identifier(NameStr(TupleDescAttr(columns, i)->attname)));
-	return s.data;
-}
-
 /* A partitioned table has all its rows in its partitions, and a fed table some in its feeds. */
 static bool
 has_rows_in_children(Relation rel)
@@ -151,7 +119,7 @@ copy_parquet(const BifangUtility *u, CopyStmt *stmt, DefElem *format)
 						errmsg("COPY of Parquet needs a file on the server, or a URI"),
 						errhint("For a file of the client, use FORMAT csv.")));
 	if (stmt->is_from)
-		bifang_utility_copy_parquet(u, stmt);
+		bifang_utility_copy_parquet(u, stmt, bifang_format_find(PARQUET_OPTION));
 	else
 		export_parquet(u, stmt, compression);
 }

@@ -9,6 +9,7 @@
 #include "pg/ddl/utility/internal.h"
 
 #include "access/table.h"
+#include "commands/copy.h"
 #include "commands/progress.h"
 #include "miscadmin.h"
 #include "nodes/makefuncs.h"
@@ -22,10 +23,10 @@
 #include "pgstat.h"
 #include "rewrite/rewriteHandler.h"
 #include "utils/builtins.h"
+#include "utils/lsyscache.h"
 #include "utils/rel.h"
 #include "utils/rls.h"
 
-#include "pg/expr/nodes.h"
 #include "pg/scan/source/copy.h"
 #include "pg/server/dependence.h"
 #include "pg/server/lists.h"
@@ -33,6 +34,38 @@
 #include "pg/server/version.h"
 
 #define FILES_NAME "files"
+
+TupleDesc
+bifang_utility_copy_columns(const CopyStmt *stmt, Relation rel)
+{
+	const List *attnums = CopyGetAttnums(RelationGetDescr(rel), rel, stmt->attlist);
+	TupleDesc columns = CreateTemplateTupleDesc(list_length(attnums));
+
+	for (int i = 0; i < columns->natts; i++)
+	{
+		Form_pg_attribute att = TupleDescAttr(RelationGetDescr(rel), list_nth_int(attnums, i) - 1);
+		int32 typmod = att->atttypmod;
+		const Oid type = getBaseTypeAndTypmod(att->atttypid, &typmod);
+
+		TupleDescInitEntry(columns, (AttrNumber) (i + 1), NameStr(att->attname), type, typmod,
+						   att->attndims);
+		TupleDescInitEntryCollation(columns, (AttrNumber) (i + 1), att->attcollation);
+	}
+	bifang_finish_descriptor(columns);
+	return columns;
+}
+
+char *
+bifang_utility_copy_names(TupleDesc columns)
+{
+	StringInfoData s;
+
+	initStringInfo(&s);
+	for (int i = 0; i < columns->natts; i++)
+		appendStringInfo(&s, "%s%s", i > 0 ? ", " : "",
+						 quote_identifier(NameStr(TupleDescAttr(columns, i)->attname)));
+	return s.data;
+}
 
 static Query *
 analyze_insert(const BifangUtility *u, Relation rel, TupleDesc columns, double rows)
@@ -82,7 +115,8 @@ draw_defaults_first(Query *insert, Relation rel)
 		column = makeTargetEntry(value, (AttrNumber) (list_length(files->subquery->targetList) + 1),
 								 NULL, false);
 		files->subquery->targetList = lappend(files->subquery->targetList, column);
-		files->subquery->limitOffset = (Node *) bifang_number(INT8OID, 0);
+		files->subquery->limitOffset = (Node *) makeConst(INT8OID, -1, InvalidOid, sizeof(int64),
+														  Int64GetDatum(0), false, true);
 		files->eref->colnames = lappend(files->eref->colnames, makeString(pstrdup("default")));
 		insert->targetList = lappend(
 			insert->targetList,
@@ -96,23 +130,40 @@ typedef struct Target
 	Relation rel;
 } Target;
 
+/* COPY does not check a domain for a column that it leaves NULL. */
+static Node *
+value_or_null(const Target *t, AttrNumber attnum)
+{
+	const FormData_pg_attribute *a = TupleDescAttr(RelationGetDescr(t->rel), attnum - 1);
+	const Expr *value = value_of(t->insert, t->rel, attnum);
+
+	if (value != NULL)
+		return copyObjectImpl(value);
+	return (Node *) (a->attisdropped ? makeNullConst(INT4OID, -1, InvalidOid)
+									 : makeNullConst(a->atttypid, a->atttypmod, a->attcollation));
+}
+
 static Node *
 over_values(Node *node, Target *t)
 {
 	const Var *column = (const Var *) node;
-	Node *value;
+	RowExpr *row;
 
 	if (node == NULL || !IsA(node, Var))
 		return expression_tree_mutator(node, over_values, t);
-	value = column->varattno > 0 ? (Node *) value_of(t->insert, t->rel, column->varattno) : NULL;
-	if (column->varattno <= 0)
-		ereport(ERROR,
-				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-				 errmsg("WHERE of a COPY from Parquet cannot use a whole row or a system column"),
-				 errhint("Name the columns that the files have.")));
-	return value != NULL
-			   ? copyObjectImpl(value)
-			   : (Node *) makeNullConst(column->vartype, column->vartypmod, column->varcollid);
+	if (column->varattno > 0)
+		return value_or_null(t, column->varattno);
+	if (column->varattno < 0)
+		ereport(ERROR, (errcode(ERRCODE_INVALID_COLUMN_REFERENCE),
+						errmsg("WHERE of a COPY cannot use a system column"),
+						errhint("A row has none before it is stored.")));
+	row = makeNode(RowExpr);
+	row->row_typeid = column->vartype;
+	row->row_format = COERCE_IMPLICIT_CAST;
+	row->location = -1;
+	for (AttrNumber attnum = 1; attnum <= RelationGetNumberOfAttributes(t->rel); attnum++)
+		row->args = lappend(row->args, value_or_null(t, attnum));
+	return (Node *) row;
 }
 
 static Node *
@@ -163,9 +214,9 @@ with_defaults(Query *insert, Relation rel)
 
 	for (AttrNumber attnum = 1; attnum <= RelationGetNumberOfAttributes(rel); attnum++)
 	{
-		Expr *value = value_of(insert, rel, attnum);
+		Expr *value = (Expr *) value_or_null(&(Target){insert, rel}, attnum);
 
-		if (value != NULL)
+		if (!TupleDescAttr(RelationGetDescr(rel), attnum - 1)->attgenerated)
 			targets = lappend(targets, makeTargetEntry(value, attnum, NULL, false));
 	}
 	insert->targetList = targets;
@@ -199,7 +250,8 @@ plan_copy(const BifangUtility *u, const CopyStmt *stmt, Relation rel, TupleDesc 
 }
 
 void
-bifang_utility_copy_parquet(const BifangUtility *u, const CopyStmt *stmt)
+bifang_utility_copy_parquet(const BifangUtility *u, const CopyStmt *stmt,
+							const BifangFormat *format)
 {
 	Relation rel = table_openrv(stmt->relation, RowExclusiveLock);
 	TupleDesc columns = bifang_utility_copy_columns(stmt, rel);
@@ -213,7 +265,7 @@ bifang_utility_copy_parquet(const BifangUtility *u, const CopyStmt *stmt)
 	if (!rel->rd_islocaltemp)
 		PreventCommandIfReadOnly("COPY FROM");
 	error_context_stack = &hinting;
-	naming.arg = bifang_copy_files(stmt->filename, columns);
+	naming.arg = bifang_copy_files(format, stmt->filename, columns);
 	plan = plan_copy(u, stmt, rel, columns, naming.arg);
 	table_close(rel, NoLock);
 	error_context_stack = &naming;

@@ -7,6 +7,9 @@
 
 #include "postgres.h"
 
+#include "utils/relcache.h"
+
+#include "pg/catalog/option/formats.h"
 #include "pg/ddl/utility/utility.h"
 
 /* A hint to add to the errors that have the SQLSTATE `code`. */
@@ -173,13 +176,16 @@ extern void bifang_utility_alter_lake(const BifangUtility *u, AlterTableStmt *al
 
 extern bool bifang_utility_copy(const BifangUtility *u, Node *stmt);
 
-/* Returns the columns that a COPY names, with the base types of domains. See copy.c. */
+/* COPY FROM of Parquet. See copy_parquet.c. */
+
+/* Returns the columns that a COPY names, with the base types of domains. */
 extern TupleDesc bifang_utility_copy_columns(const CopyStmt *stmt, Relation rel);
 /* Returns their names as a list of SQL. */
 extern char *bifang_utility_copy_names(TupleDesc columns);
 
-/* Runs a COPY FROM of Parquet files. See copy_parquet.c. */
-extern void bifang_utility_copy_parquet(const BifangUtility *u, const CopyStmt *stmt);
+/* Runs a COPY FROM of Parquet files. */
+extern void bifang_utility_copy_parquet(const BifangUtility *u, const CopyStmt *stmt,
+										const BifangFormat *format);
 
 /* COPY through a temporary file. See staging.c. */
 

@@ -7,13 +7,15 @@
 #ifndef BIFANG_PG_SCAN_SOURCE_COPY_H
 #define BIFANG_PG_SCAN_SOURCE_COPY_H
 
+#include "pg/catalog/option/formats.h"
 #include "pg/scan/read/vectors.h"
 
 typedef struct BifangCopyFiles BifangCopyFiles;
 
 /* Checks the user's role, and lists the files. `columns` has no domains. The result is in the
  * current context. */
-extern BifangCopyFiles *bifang_copy_files(const char *path, TupleDesc columns);
+extern BifangCopyFiles *
+bifang_copy_files(const BifangFormat *format, const char *path, TupleDesc columns);
 
 /* Estimates the rows of all files from the first one. */
 extern double bifang_copy_estimate(BifangCopyFiles *c);

@@ -50,6 +50,8 @@ for my $rule ('INSTEAD NOTHING', 'INSTEAD INSERT INTO other VALUES (new.id)', 'A
 			  . 'SELECT count(*), (SELECT count(*) FROM other) FROM ruled; DROP TABLE ruled'), "3\n3|0", "no rule fires: $rule");
 }
 is(sql("CREATE TABLE d (id int, n serial); COPY d (id) FROM $file WHERE n > 1; SELECT sum(id) FROM d"), 5, 'WHERE sees defaults');
+is(sql("CREATE DOMAIN needed AS int NOT NULL; CREATE TABLE w (gone int, id int, z needed, g int GENERATED ALWAYS AS (id * 2) STORED); ALTER TABLE w DROP gone;
+	COPY w (id) FROM $file WHERE w::text <> '(1,,)'; SELECT sum(g), count(z) FROM w"), '10|0', 'it sees the whole row, and the domain of an omitted column is not checked');
 like(sql("COPY d (id) FROM $file WHERE id IN (SELECT 1)"), qr/^0A000/x, 'and has no subquery');
 is(sql("CREATE VIEW v AS TABLE other; COPY v FROM $file WHERE id > 1; SELECT count(*) FROM other"), 2, 'an updatable view takes rows');
 like(sql("CREATE RULE r AS ON INSERT TO other DO INSTEAD NOTHING; COPY v FROM $file; DROP RULE r ON other"), qr/^42809/x, 'unless a rule would get them');

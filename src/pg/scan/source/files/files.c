@@ -153,6 +153,7 @@ const BifangKind bifang_file_kinds[] = {
 				.is = "plain Parquet files",
 				.file_format = &bf_format_parquet,
 				.option_groups = BF_OPTIONS_PLAIN_FILES | BF_OPTIONS_CHECKSUMS,
+				.paths = &bifang_parquet_paths,
 				LOCATION},
 	 .tiers = bf_scan_file_tiers,
 	 FUNCTIONS,

@@ -8,6 +8,7 @@
 #include "io/identity.h"
 #include "pg/scan/read/import.h"
 #include "pg/scan/read/kind.h"
+#include "pg/scan/source/path.h"
 #include "pg/server/storage/listing.h"
 
 /* What a work list knows besides its pins. The arrays of flags have an element for each source. */
@@ -71,21 +72,21 @@ extern const BfInference *bifang_files_schema(BifangListing *listing, const Bifa
 /* path.c */
 
 /* The Parquet files of a path, which no foreign table describes. */
-typedef struct BifangPath
+struct BifangPath
 {
 	BifangOptions options;
 	BfFileSet set; /* without its files */
 	BifangListing *listing;
 	TupleDesc desc; /* the columns that are read, as is the next */
 	BifangFileColumn *columns;
-} BifangPath;
+};
+
+extern const BifangPathCalls bifang_parquet_paths;
 
 /* Checks the user's role. An error names the function. */
 extern void bifang_path_begin(const char *path, const char *function, BifangPath *out);
 /* Sets the columns that are read, and returns the names of the files. */
 extern List *bifang_path_choose(BifangPath *p, TupleDesc desc);
-extern BfOpenFile *bifang_path_open(BifangPath *p, BfArena *a, const char *path);
-/* Returns a reader of a whole file, and sets *fields to what the file has for each column. */
 extern BfReader *
 bifang_path_read(BifangPath *p, BfArena *a, const char *path, const BfField **fields);
 

@@ -43,8 +43,8 @@ bifang_path_choose(BifangPath *p, TupleDesc desc)
 	return bifang_require_files(p->listing, p->set.format, p->options.location, paths);
 }
 
-BfOpenFile *
-bifang_path_open(BifangPath *p, BfArena *a, const char *path)
+static BfOpenFile *
+open_file(BifangPath *p, BfArena *a, const char *path)
 {
 	const BfFileAccess access = {.ref = bifang_listing_file(p->listing, path), .set = &p->set};
 
@@ -55,7 +55,7 @@ BfReader *
 bifang_path_read(BifangPath *p, BfArena *a, const char *path, const BfField **fields)
 {
 	const int32 n = p->desc->natts;
-	const BfOpenFile *file = bifang_path_open(p, a, path);
+	const BfOpenFile *file = open_file(p, a, path);
 	int32 *numbers = palloc((Size) (n + 1) * sizeof *numbers);
 	BfProjection *projection = palloc(sizeof *projection);
 	BfFileRead read = {.projection = projection,
@@ -71,3 +71,21 @@ bifang_path_read(BifangPath *p, BfArena *a, const char *path, const BfField **fi
 	*fields = projection->schema->fields;
 	return BIFANG_RESULT(BfReader *, bf_file_read, a, file, &read);
 }
+
+static BifangPath *
+list_files(const char *path, TupleDesc columns, List **paths)
+{
+	BifangPath *p = palloc(sizeof *p);
+
+	bifang_path_begin(path, "bifang.read_parquet", p);
+	*paths = bifang_path_choose(p, columns);
+	return p;
+}
+
+static int64
+count_rows(BifangPath *p, BfArena *a, const char *path)
+{
+	return open_file(p, a, path)->n_rows;
+}
+
+const BifangPathCalls bifang_parquet_paths = {list_files, count_rows, bifang_path_read};

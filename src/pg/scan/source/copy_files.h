@@ -1,11 +1,11 @@
 /*
- * pg/scan/source/files/copy_files.h: reads and converts the files of a COPY FROM, for copy_node.c.
+ * pg/scan/source/copy_files.h: reads and converts the files of a COPY FROM, for copy_node.c.
  */
-#ifndef BIFANG_PG_SCAN_FILES_COPY_FILES_H
-#define BIFANG_PG_SCAN_FILES_COPY_FILES_H
+#ifndef BIFANG_PG_SCAN_SOURCE_COPY_FILES_H
+#define BIFANG_PG_SCAN_SOURCE_COPY_FILES_H
 
 #include "pg/scan/source/copy.h"
-#include "pg/scan/source/files/internal.h"
+#include "pg/scan/source/path.h"
 
 typedef struct BifangCopyColumn
 {
@@ -17,9 +17,10 @@ typedef struct BifangCopyColumn
 
 struct BifangCopyFiles
 {
-	BifangPath path;
-	TupleDesc desc; /* path.desc lacks its type modifiers */
-	List *paths;	/* of the files that have not been opened */
+	const BifangPathCalls *calls;
+	BifangPath *path;
+	TupleDesc desc;
+	List *paths; /* of the files that have not been opened */
 	ExprContext *econtext;
 	int64 n_read;
 	/* The open file. */

@@ -1,7 +1,7 @@
 /*
- * pg/scan/source/files/copy_files.c: see copy_files.h and ../copy.h.
+ * pg/scan/source/copy_files.c: see copy_files.h and copy.h.
  */
-#include "pg/scan/source/files/copy_files.h"
+#include "pg/scan/source/copy_files.h"
 
 #include "commands/progress.h"
 #include "executor/executor.h"
@@ -20,16 +20,16 @@
 #define COLUMN_BYTES_MAX (1 << 20)
 
 BifangCopyFiles *
-bifang_copy_files(const char *path, TupleDesc columns)
+bifang_copy_files(const BifangFormat *format, const char *path, TupleDesc columns)
 {
 	BifangCopyFiles *c = palloc0(sizeof *c);
 	TupleDesc read = CreateTupleDescCopy(columns);
 
 	for (int i = 0; i < read->natts; i++)
 		TupleDescAttr(read, i)->atttypmod = -1;
-	bifang_path_begin(path, "bifang.read_parquet", &c->path);
+	c->calls = format->paths;
 	c->desc = columns;
-	c->paths = bifang_path_choose(&c->path, read);
+	c->path = c->calls->list(path, read, &c->paths);
 	c->econtext = CreateStandaloneExprContext();
 	c->cxt = AllocSetContextCreate(CurrentMemoryContext, "bifang file", ALLOCSET_DEFAULT_SIZES);
 	return c;
@@ -41,7 +41,7 @@ bifang_copy_estimate(BifangCopyFiles *c)
 	BfArena *a = bifang_arena(c->cxt, "Parquet file", BIFANG_ARENA_MAX_SCAN);
 
 	return c->paths == NIL ? 0
-						   : (double) bifang_path_open(&c->path, a, linitial(c->paths))->n_rows *
+						   : (double) c->calls->count_rows(c->path, a, linitial(c->paths)) *
 								 list_length(c->paths);
 }
 
@@ -142,8 +142,8 @@ bifang_copy_next_file(BifangCopyFiles *c)
 		return false;
 	c->paths = list_delete_first(c->paths);
 	caller = MemoryContextSwitchTo(c->cxt);
-	c->reader = bifang_path_read(
-		&c->path, bifang_arena(c->cxt, "Parquet file", BIFANG_ARENA_MAX_SCAN), path, &fields);
+	c->reader = c->calls->read(c->path, bifang_arena(c->cxt, "Parquet file", BIFANG_ARENA_MAX_SCAN),
+							   path, &fields);
 	c->columns = palloc((Size) (c->desc->natts + 1) * sizeof *c->columns);
 	for (int i = 0; i < c->desc->natts; i++)
 		c->columns[i] = column_of(TupleDescAttr(c->desc, i), &fields[i], path);

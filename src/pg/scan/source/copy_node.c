@@ -1,7 +1,7 @@
 /*
- * pg/scan/source/files/copy_node.c: the files of a COPY FROM as rows or as vectors; see ../copy.h.
+ * pg/scan/source/copy_node.c: the files of a COPY FROM as rows or as vectors; see copy.h.
  */
-#include "pg/scan/source/files/copy_files.h"
+#include "pg/scan/source/copy_files.h"
 
 #include "executor/executor.h"
 #include "miscadmin.h"
