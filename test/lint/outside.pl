@@ -19,7 +19,8 @@ my %words = map { $_ => 1 } qw(if for while switch return sizeof defined offseto
 my %pure = map { $_ => 1 } qw(memcpy memmove memset memcmp memchr strlen strcmp strncmp strchr strrchr strstr
 	strspn strcspn strnlen snprintf vsnprintf bsearch
 	strtod strtof
-	isnan isinf isfinite signbit fabs fma fmin fmax nextafterf floor ceil trunc round rint nearbyint ldexp frexp fmod pow exp log log2 log10 sqrt);
+	isnan isinf isfinite signbit fabs fma fmin fmax nextafterf floor ceil trunc round rint nearbyint ldexp frexp fmod pow exp log log2 log10 sqrt
+	sin cos tan asin acos atan atan2 inet_pton);
 my @library = (
 	[qr/^codec$/, qr/^(ZSTD_|LZ4F?_|snappy_|BrotliDecoder|(inflate|deflate)[A-Z0-9]|(inflate|deflate)$|crc32_z$)/],
 	[qr/^(avro|net|store|iceberg|catalogs|rest)$/, qr/^json_/],
@@ -64,7 +65,7 @@ for my $file (@files)
 			next if $words{$name} || $pure{$name} || $defined{$name} || $local{$name} || $name =~ /^[A-Z][A-Z0-9_]*$/;
 			next if grep { index($name, $_) == 0 } @pasted;
 			# The driver has locks of its own. Its threads come from the host.
-			next if $file =~ m{^src/engine/pipeline/} && $name =~ /^pthread_(mutex|cond)_/;
+			next if $file =~ m{^src/engine/(pipeline/|spill/spool\.c)} && $name =~ /^pthread_(mutex|cond)_/;
 			next if grep { $layer =~ $_->[0] && $name =~ $_->[1] } @library;
 			complain($file, $at, "$name() is not for the core");
 		}

@@ -101,16 +101,14 @@ choose_slots(BfJoinTable *t, BfError *err)
 static inline uint32_t
 claim_slot(uint32_t *slot, uint32_t value, const bool shared)
 {
-	uint32_t found = __atomic_load_n(slot, __ATOMIC_RELAXED);
+	_Atomic uint32_t *contested = (_Atomic uint32_t *) slot;
+	uint32_t found = atomic_load_explicit(contested, memory_order_relaxed);
 
 	if (found != 0)
 		return found;
 	if (!shared)
 		return *slot = value;
-	return __atomic_compare_exchange_n(slot, &found, value, false, __ATOMIC_RELAXED,
-									   __ATOMIC_RELAXED)
-			   ? value
-			   : found;
+	return atomic_compare_exchange_strong(contested, &found, value) ? value : found;
 }
 
 /* Returns the row that stands for the key of row i of the lanes, which is the table's row `own`. */

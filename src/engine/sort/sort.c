@@ -141,7 +141,9 @@ start(BfOperator *op, BfError *err)
 			sort->sorters[sort->n_sorters] = ((State *) op->states[slot])->sorter;
 			sort->n_rows += bf_sorter_rows(sort->sorters[sort->n_sorters++]);
 		}
-	if (sort->how.keeps_heads && sort->n_rows > op->engine->thread_rows_min / RANGE_PART)
+	/* A single sorter has nothing to merge with, and its runs might not fit the memory. */
+	if (sort->how.keeps_heads && sort->n_sorters > 1 &&
+		sort->n_rows > op->engine->thread_rows_min / RANGE_PART)
 		return divide_runs(sort, err);
 	for (int32_t i = 1; i < sort->n_sorters; i++)
 		BF_TRY(bf_sorter_absorb(sort->sorters[0], sort->sorters[i], err));

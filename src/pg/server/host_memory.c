@@ -33,7 +33,7 @@ static BfBlockCache cache;
 static Region regions[REGIONS_MAX];
 static uint8_t *_Atomic region_memory[REGIONS_MAX]; /* NULL: the region is not mapped */
 static atomic_uint n_regions_given;					/* since the backend last had no threads */
-static atomic_bool has_threads;
+static atomic_int n_threads;
 static _Thread_local int own_region = -1;
 
 static void *
@@ -73,7 +73,7 @@ unmap_if_unused(int number)
 {
 	uint8_t *memory = region_memory[number];
 
-	if (has_threads || memory == NULL || regions[number].blocks.n_used > 0)
+	if (memory == NULL || regions[number].blocks.n_used > 0)
 		return;
 	region_memory[number] = NULL;
 	regions[number].blocks = (BfBlockRegion){0};
@@ -92,7 +92,8 @@ put_in_region(void *ptr, size_t size)
 			continue;
 		pthread_mutex_lock(&regions[i].lock);
 		bf_block_region_put(&regions[i].blocks, ptr, size);
-		unmap_if_unused(i);
+		if (n_threads == 0)
+			unmap_if_unused(i);
 		pthread_mutex_unlock(&regions[i].lock);
 		return true;
 	}
@@ -107,11 +108,14 @@ bifang_host_use_regions(void)
 	uses_regions = true;
 }
 
+/* An open cursor keeps its threads, so the end of any thread frees the empty regions. */
 void
 bifang_host_count_threads(int n)
 {
-	has_threads = n > 0;
-	if (n > 0)
+	const bool has_ended = n < n_threads;
+
+	n_threads = n;
+	if (!has_ended)
 		return;
 	for (int i = 0; i < REGIONS_MAX; i++)
 	{
@@ -119,7 +123,8 @@ bifang_host_count_threads(int n)
 		unmap_if_unused(i);
 		pthread_mutex_unlock(&regions[i].lock);
 	}
-	n_regions_given = 0;
+	if (n == 0)
+		n_regions_given = 0;
 }
 
 void *

@@ -133,6 +133,9 @@ release_descriptors(void *arg)
 static void
 create_files(Spool *s)
 {
+	/* Only threads that write at once gain from several files. */
+	if (s->n_open == 0 && s->spool.n_threads < 2)
+		s->n_files = 1;
 	PrepareTempTablespaces();
 	for (; s->n_open < s->n_files; s->n_open++)
 	{
