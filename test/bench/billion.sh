@@ -1,7 +1,7 @@
 #!/bin/bash
 # One partitioned table with a primary key, at several sizes. The time of a row should not depend on the size:
 #   DAYS="10 100" test/bench/billion.sh
-# A day is a partition of 10 million rows, and is loaded by one statement. A billion rows need 12 GB of disk. For each step it
+# A day is a partition of 10 million rows, and is loaded by one statement. A billion rows need 10 GB of disk. For each step it
 # prints the seconds, the nanoseconds for each row of its work, and the peak memory of the backend without shared buffers.
 # shellcheck source=test/lib.sh
 . "$(dirname "$0")/../lib.sh"
@@ -34,7 +34,11 @@ measure() {
 	step 'look-ups' 1000 <<<"SELECT format('SELECT * FROM events WHERE id = %s', i * $((rows / 1000))::bigint - 7) FROM generate_series(1, 1000) i \\gexec"
 	upserts 'upserts, newest day' "$((rows - day_rows)) + i * $((day_rows / batch_rows))"
 	upserts 'upserts, two days' "$((rows / 2 - day_rows)) + i * $((2 * day_rows / batch_rows))::bigint - 1"
-	step compaction $((3 * day_rows)) <<<"SELECT bifang.optimize('events', rewrite => 'due');"
+	step 'half of a day deleted' $day_rows <<-END
+		DELETE FROM events WHERE ts >= '2026-01-03' AND ts < '2026-01-04' AND account % 2 = 0;
+		SELECT bifang.flush('events');
+	END
+	step compaction $day_rows <<<"SELECT bifang.optimize('events', rewrite => 'due');"
 	step retention $((rows / 10)) <<-END
 		DELETE FROM events WHERE ts < timestamptz '2026-01-01' + $((days / 10)) * interval '1 day';
 		SELECT bifang.flush('events');
