@@ -41,10 +41,35 @@ peek(const BfStatisticsFiles *from, const char *path, int64_t size, BfOpenFile *
 						out);
 }
 
-static int64_t
-version_of(const BfOpenFile *file)
+/* How much the cached footers know of a table. */
+typedef struct Knowledge
 {
-	return file->format->row_groups->statistics_version(file);
+	uint64_t hash;	 /* of the files, and of which ones are cached */
+	int64_t groups;	 /* a file that is not cached counts as one */
+	int64_t learned; /* column chunks to whose statistics a reader has added */
+} Knowledge;
+
+static void
+note_file(Knowledge *known, const BfStatisticsFiles *from, const char *path, int64_t size)
+{
+	BfOpenFile file;
+	const bool is_cached = peek(from, path, size, &file);
+
+	known->hash = bf_hash(known->hash, &is_cached, sizeof is_cached);
+	known->groups += is_cached ? file.n_groups : 1;
+	known->learned += is_cached ? file.format->row_groups->statistics_version(&file) : 0;
+}
+
+/*
+ * What readers add counts in steps of a sixteenth of a column. Otherwise each look-up in a large
+ * table would have the next plan summarize all row groups again.
+ */
+static uint64_t
+version_of(const Knowledge *known)
+{
+	const int64_t steps = known->learned * 16 / BF_MAX(known->groups, 1);
+
+	return bf_hash(known->hash, &steps, sizeof steps);
 }
 
 /* ---- plain files ---- */
@@ -59,18 +84,17 @@ uint64_t
 bf_statistics_files_version(const BfStatisticsFiles *from)
 {
 	const BfScanPins *pins = from->pins;
-	uint64_t h = (uint64_t) pins->n_sources;
+	Knowledge known = {.hash = (uint64_t) pins->n_sources};
 
 	for (int64_t i = 0; i < pins->n_sources; i += files_step(pins))
 	{
 		const BfScanSource *s = &pins->sources[i];
-		BfOpenFile file;
-		const int64_t known[2] = {s->bytes,
-								  peek(from, s->path, s->bytes, &file) ? version_of(&file) : -1};
 
-		h = bf_hash(bf_hash(h, known, sizeof known), s->path, strlen(s->path));
+		known.hash = bf_hash(known.hash, &s->bytes, sizeof s->bytes);
+		known.hash = bf_hash(known.hash, s->path, strlen(s->path));
+		note_file(&known, from, s->path, s->bytes);
 	}
-	return h;
+	return version_of(&known);
 }
 
 /* Finds the column as a scan does. A later column of a repeated name gets no statistics. */
@@ -116,8 +140,7 @@ typedef struct Adding
 	BfStatisticsColumn **columns; /* those that the table has */
 	int n;
 	int32_t step; /* of row groups */
-	uint64_t version;
-	int64_t groups;
+	Knowledge known;
 } Adding;
 
 /* Calls `visit` for the files that cached manifests name, with their statistics of the fields. */
@@ -136,13 +159,9 @@ static BfStatus
 count_file(void *arg, const BfIceKnownFile *f, BfError *err)
 {
 	Adding *a = arg;
-	BfOpenFile file;
-	const bool is_cached = peek(&a->from->files, f->path, f->size, &file);
-	const int64_t version = is_cached ? version_of(&file) : -1;
 
 	(void) err;
-	a->version = bf_hash(a->version, &version, sizeof version);
-	a->groups += is_cached ? file.n_groups : 1;
+	note_file(&a->known, &a->from->files, f->path, f->size);
 	return BF_OK;
 }
 
@@ -152,10 +171,10 @@ bf_statistics_lake_version(const BfStatisticsLake *from, uint64_t *out, BfError 
 	const BfScanPins *pins = from->files.pins;
 	Adding a = {.from = from};
 
-	a.version =
+	a.known.hash =
 		bf_hash((uint64_t) pins->snapshot_id, pins->metadata_path, strlen(pins->metadata_path));
 	BF_TRY(each_file(&a, NULL, 0, count_file, err));
-	*out = a.version;
+	*out = version_of(&a.known);
 	return BF_OK;
 }
 
@@ -207,7 +226,7 @@ bf_statistics_of_lake(const BfStatisticsLake *from, BfStatistics *k, BfError *er
 		a.columns[a.n++] = c;
 	}
 	BF_TRY(each_file(&a, NULL, 0, count_file, err));
-	a.step = (int32_t) (a.groups * a.n / PARTS_MAX + 1);
+	a.step = (int32_t) (a.known.groups * a.n / PARTS_MAX + 1);
 	return each_file(&a, fields, a.n, add_file, err);
 }
 

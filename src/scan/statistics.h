@@ -53,7 +53,7 @@ typedef struct BfStatisticsLake
 	BfIceCache *manifests;
 } BfStatisticsLake;
 
-/* Returns a number that changes whenever the files' statistics may have changed. */
+/* Returns a number that changes when the files change, or when notably more is known of them. */
 extern uint64_t bf_statistics_files_version(const BfStatisticsFiles *from);
 extern BfStatus
 bf_statistics_of_files(const BfStatisticsFiles *from, BfStatistics *k, BfError *err) BF_MUST_CHECK;
