@@ -4,7 +4,7 @@
  */
 #include "engine/compute/aggregate_internal.h"
 #include "engine/compute/float_sum.h"
-#include "engine/compute/numeric_small.h"
+#include "engine/compute/numeric_held.h"
 
 #define PAIRED_FOLDS 3
 
@@ -259,38 +259,36 @@ grow_sums(const BfAggregate *g, const BfiFold *f, BfNumericSum **out, BfError *e
 	return BF_OK;
 }
 
-/* Returns false unless the term is small, the sum has its scale already, and both have room. */
 static inline bool
-add_small(BfNumericSum *sum, BfView numeric)
+add_short(BfNumericSum *sum, const BfLane *x, int32_t row)
 {
+	const BfiHeld held = bfi_held_at(x, row);
 	BfiSmall term;
 
-	if (!bfi_small_decode(numeric, &term) ||
-		(uint32_t) (sum->scale - term.scale) > BFI_SMALL_DIGITS ||
-		sum->value != (int64_t) sum->value)
-		return false;
-	sum->value += (bf_i128) term.value * bf_powers_of_ten[sum->scale - term.scale];
-	sum->any = true;
-	return true;
+	if (held.scale != 0)
+		return bfi_numeric_sum_add_short(sum, bfi_held_decimal(held));
+	return bfi_small_decode(bf_lane_view(x, row), &term) &&
+		   bfi_numeric_sum_add_short(sum, (BfDecimal){term.value, term.scale});
 }
 
 /* The groups get room for their sums only when a value comes. */
 BfStatus
 bfi_aggregate_fold_numerics(BfAggregate *g, BfiFold *f, int32_t n, BfError *err)
 {
+	const BfLane x = *f->values;
 	BfNumericSum *sums;
 
-	if (bf_lane_is_absent(f->values))
+	if (bf_lane_is_absent(&x))
 		return BF_OK;
 	BF_TRY(grow_sums(g, f, &sums, err));
 	for (int32_t w = 0; w < bf_lane_words(n); w++)
-		for (uint64_t left = f->rows[w] & bf_lane_valid(f->values, w); left != 0; left &= left - 1)
+		for (uint64_t left = f->rows[w] & bf_lane_valid(&x, w); left != 0; left &= left - 1)
 		{
 			const int32_t i = w * 64 + __builtin_ctzll(left);
+			BfNumericSum *sum = &sums[g->ids[i]];
 
-			if (BF_UNLIKELY(!add_small(&sums[g->ids[i]], bf_lane_view(f->values, i))))
-				BF_TRY(bf_numeric_sum_add(g->texts, &sums[g->ids[i]], bf_lane_view(f->values, i),
-										  err));
+			if (BF_UNLIKELY(!add_short(sum, &x, i)))
+				BF_TRY(bf_numeric_sum_add(g->texts, sum, bf_lane_view(&x, i), err));
 		}
 	return BF_OK;
 }

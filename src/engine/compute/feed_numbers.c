@@ -5,7 +5,7 @@
  */
 #include "engine/compute/feed_internal.h"
 
-#include "engine/compute/numeric_small.h"
+#include "engine/compute/numeric_held.h"
 
 #define ENTRIES_MAX 256
 #define SLOT_BITS 11
@@ -16,7 +16,8 @@ struct BfFeedNumbers
 	int32_t n_entries; /* above ENTRIES_MAX if there are too many values */
 	uint16_t slots[BF_MEMBER_DECIMAL + 1][1 << SLOT_BITS]; /* by part: an entry's code; 0: free */
 	int64_t numbers[ENTRIES_MAX];
-	BfView entries[ENTRIES_MAX]; /* the first stands for the rows without a value */
+	/* The entries, of which the first stands for the rows without a value; later a batch's rows. */
+	BfiHeldNumerics made;
 	uint8_t bytes[ENTRIES_MAX][BF_NUMERIC_BYTES];
 };
 
@@ -28,21 +29,23 @@ typedef struct Part
 } Part;
 
 /* Most values of the part DECIMAL are stored without a division by their scale. */
-static inline BfView
-numeric_of_part(BfMemberPart part, int64_t number, uint8_t *to)
+static inline void
+make_numeric(BfiHeldNumerics *made, int64_t at, BfMemberPart part, int64_t number, uint8_t *to)
 {
-	const int64_t unscaled = number >> BF_MEMBER_DECIMAL_SHIFT;
-	const uint64_t size = (uint64_t) (unscaled < 0 ? -unscaled : unscaled);
-	int scale = 0;
+	const int64_t padded = number >> BF_MEMBER_DECIMAL_SHIFT;
+	const uint64_t size = (uint64_t) (padded < 0 ? -padded : padded);
+	const int32_t scale = (int32_t) (number & BF_MEMBER_DECIMAL_SCALE);
+	const BfiSmall d =
+		part == BF_MEMBER_DECIMAL
+			? (BfiSmall){bfi_without_zeros(padded, BF_MEMBER_DECIMAL_SCALE - scale), scale}
+			: (BfiSmall){number, 0};
 
 	_Static_assert(BF_MEMBER_DECIMAL_SCALE == 7,
 				   "ten times the value has two stored digits behind");
-	if (part == BF_MEMBER_DECIMAL && size - 1 < (uint64_t) bf_powers_of_ten[15] - 1)
-		return bfi_small_put(size * 10, 2, number < 0, (int32_t) (number & BF_MEMBER_DECIMAL_SCALE),
-							 to);
-	if (part == BF_MEMBER_DECIMAL)
-		number = bf_member_unscaled(number, &scale);
-	return bfi_small_encode((BfiSmall){number, scale}, to);
+	made->values[at] = bfi_hold_small(d);
+	made->views[at] = part == BF_MEMBER_DECIMAL && size - 1 < (uint64_t) bf_powers_of_ten[15] - 1
+						  ? bfi_small_put(size * 10, 2, number < 0, scale, to)
+						  : bfi_small_encode(d, to);
 }
 
 /* Returns 0 if the dictionary is full. */
@@ -61,7 +64,7 @@ code_of(BfFeedNumbers *d, BfMemberPart part, int64_t number)
 		return 0;
 	}
 	d->numbers[d->n_entries] = number;
-	d->entries[d->n_entries] = numeric_of_part(part, number, d->bytes[d->n_entries]);
+	make_numeric(&d->made, d->n_entries, part, number, d->bytes[d->n_entries]);
 	return slots[at] = (uint16_t) d->n_entries++;
 }
 
@@ -76,17 +79,17 @@ make_codes(BfFeedNumbers *d, const Part *parts, int32_t n, uint32_t *codes)
 }
 
 static bool
-make_views(BfArena *a, const Part *parts, int32_t n, BfView *views)
+make_views(BfArena *a, const Part *parts, int32_t n, BfiHeldNumerics *made)
 {
 	uint8_t *room = bf_arena_alloc_array(a, (size_t) n, BF_NUMERIC_BYTES);
 
 	if (room == NULL)
 		return false;
-	memset(views, 0, (size_t) n * sizeof *views);
+	bfi_held_clear(made, n);
 	for (BfMemberPart part = 0; part <= BF_MEMBER_DECIMAL; part++)
 		BF_EACH_ROW(parts[part].rows, n, {
-			views[i] = numeric_of_part(part, parts[part].values.data.ints[i], room);
-			room += views[i].len;
+			make_numeric(made, i, part, parts[part].values.data.ints[i], room);
+			room += made->views[i].len;
 		});
 	return true;
 }
@@ -127,7 +130,7 @@ new_dictionary(BfArena *a)
 		return NULL;
 	memset(d, 0, sizeof *d);
 	d->epoch = bf_lane_new_epoch();
-	d->entries[d->n_entries++] = numeric_of_part(BF_MEMBER_INTEGER, 0, d->bytes[0]);
+	make_numeric(&d->made, d->n_entries++, BF_MEMBER_INTEGER, 0, d->bytes[0]);
 	return d;
 }
 
@@ -144,13 +147,11 @@ bfi_feed_numbers(BfFeed *f, int32_t input, const BfVector *v)
 	if (d == NULL || !load_parts(f, in, v, parts))
 		return false;
 	*out = bf_lane_close(&in->room, BF_LANE_BYTES, f->n);
+	out->held = out->data.raw = &d->made;
 	if (d->n_entries > ENTRIES_MAX || !make_codes(d, parts, f->n, in->room.data))
-		return make_views(in->made, parts, f->n, in->room.data);
-	*out = (BfLane){BF_LANE_BYTES,
-					out->valid,
-					.data.views = d->entries,
-					.codes = in->room.data,
-					.n_entries = d->n_entries,
-					.epoch = d->epoch};
+		return make_views(in->made, parts, f->n, &d->made);
+	out->codes = in->room.data;
+	out->n_entries = d->n_entries;
+	out->epoch = d->epoch;
 	return true;
 }

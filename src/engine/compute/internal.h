@@ -9,6 +9,7 @@
 
 #define BFI_DAYS_KEPT 4096
 
+typedef struct BfiHeldNumerics BfiHeldNumerics;
 typedef struct BfiJsons BfiJsons;
 typedef struct BfiMemo BfiMemo;
 typedef struct BfiPrinted BfiPrinted;
@@ -26,6 +27,7 @@ typedef struct BfiNode
 	int32_t filled;					  /* CONST: rows that have a value */
 	uint64_t *doubts;				  /* the program's; NULL: it is strict */
 	BfArena *results;				  /* NUMERIC, ARRAY */
+	BfiHeldNumerics *numerics;		  /* NUMERIC of BYTES: the data of its room */
 	BfiMemo *memo;					  /* CALL */
 	BfiTexts *texts;				  /* TEXT, PRINT */
 	BfiPrinted *printed;			  /* PRINT */

@@ -37,6 +37,7 @@ typedef struct BfLane
 	const uint32_t *codes;
 	int32_t n_entries;
 	uint64_t epoch;
+	const void *held; /* BYTES: equals data.raw if these are numerics as in numeric_held.h */
 } BfLane;
 
 /* One value of a lane that is not of TRUTH. */

@@ -104,7 +104,8 @@ uint32_t
 bfi_numeric_put_head(const BfiNumeric *n, uint8_t *to)
 {
 	const bool negative = n->class == BFI_NUMERIC_NEGATIVE;
-	uint16_t head[2] = {(uint16_t) ((negative ? 0x4000 : 0) | n->scale), (uint16_t) n->weight};
+	const uint16_t head[2] = {(uint16_t) ((negative ? 0x4000 : 0) | n->scale),
+							  (uint16_t) n->weight};
 
 	if (n->scale > SHORT_SCALE_MAX || n->weight > SHORT_WEIGHT_MAX ||
 		n->weight < -SHORT_WEIGHT_MAX - 1)
@@ -112,9 +113,7 @@ bfi_numeric_put_head(const BfiNumeric *n, uint8_t *to)
 		memcpy(to, head, sizeof head);
 		return sizeof head;
 	}
-	head[0] = (uint16_t) (0x8000 | (negative ? 0x2000 : 0) | n->scale << 7 | (n->weight & 0x7F));
-	memcpy(to, head, sizeof *head);
-	return sizeof *head;
+	return bfi_put_short_head(negative, n->scale, n->weight, to);
 }
 
 /* Appends the digits of the base, the least significant first, and at least so many. */
@@ -171,11 +170,11 @@ upper_half_of(bf_u128 size)
 
 /* Quotients and averages have about 20 decimal digits. These need no loop. */
 static inline BfView
-encode_eight_digits(bf_u128 size, BfiNumeric n, uint8_t *to)
+encode_eight_digits(bf_u128 size, bool negative, int32_t scale, uint8_t *to)
 {
 	const uint64_t half = (uint64_t) BASE * BASE * BASE * BASE;
-	const int32_t fraction = (n.scale + BASE_DIGITS - 1) / BASE_DIGITS;
-	const bf_u128 padded = size * small_powers[fraction * BASE_DIGITS - n.scale];
+	const int32_t fraction = (scale + BASE_DIGITS - 1) / BASE_DIGITS;
+	const bf_u128 padded = size * small_powers[fraction * BASE_DIGITS - scale];
 	const uint64_t upper = upper_half_of(padded);
 	const uint64_t first = bfi_four_digits_of(upper);
 	const uint64_t second = bfi_four_digits_of((uint64_t) padded - upper * half);
@@ -184,10 +183,8 @@ encode_eight_digits(bf_u128 size, BfiNumeric n, uint8_t *to)
 	const int32_t trailing =
 		(second != 0 ? __builtin_clzll(second) : 64 + __builtin_clzll(first)) / 16;
 	const bf_u128 digits = ((bf_u128) second << 64 | first) >> 16 * leading;
-	uint32_t len;
+	const uint32_t len = bfi_put_short_head(negative, scale, 7 - leading - fraction, to);
 
-	n.weight = 7 - leading - fraction;
-	len = bfi_numeric_put_head(&n, to);
 	bf_store64le(to + len, (uint64_t) digits);
 	bf_store64le(to + len + sizeof first, (uint64_t) (digits >> 64));
 	return (BfView){to, len + (uint32_t) (8 - leading - trailing) * (uint32_t) sizeof(uint16_t)};
@@ -203,11 +200,7 @@ bf_numeric_encode_parts(bf_i128 value, int32_t scale, uint8_t *to)
 
 	if (value != (int32_t) value || scale > BASE_DIGITS)
 		return magnitude != 0 && magnitude < (bf_u128) bf_power_of_ten(7 * BASE_DIGITS)
-				   ? encode_eight_digits(
-						 magnitude,
-						 (BfiNumeric){value < 0 ? BFI_NUMERIC_NEGATIVE : BFI_NUMERIC_POSITIVE,
-									  .scale = scale},
-						 to)
+				   ? encode_eight_digits(magnitude, value < 0, scale, to)
 				   : encode_long((BfDecimal){value, scale}, to);
 	/* A header and at most four digits follow the server's length word. */
 	size = bf_server_numeric_i64(stored, (int64_t) value, scale) - word;

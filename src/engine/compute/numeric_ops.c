@@ -2,7 +2,7 @@
  * engine/compute/numeric_ops.c: the functions of BF_OP_NUMERIC; see numbers.h.
  */
 #include "engine/compute/internal.h"
-#include "engine/compute/numeric_internal.h"
+#include "engine/compute/numeric_held.h"
 #include "engine/compute/numeric_long.h"
 #include "kernels/kernels.h"
 #include "vec/type.h"
@@ -51,7 +51,7 @@ decimal_result(const BfExpr *e, const BfLane *x, const BfLane *y, int64_t row, B
 			   (out->value != 0 || *bf_lane_view(x, row).ptr != '-');
 	if (x->kind == BF_LANE_INT)
 		a.value = x->data.ints[row];
-	else if (!bf_numeric_decode(bf_lane_view(x, row), &a))
+	else if (!bfi_decimal_at(x, row, &a))
 		return false;
 	switch (e->low)
 	{
@@ -67,7 +67,7 @@ decimal_result(const BfExpr *e, const BfLane *x, const BfLane *y, int64_t row, B
 	}
 	if (y->kind == BF_LANE_INT)
 		b = (BfDecimal){y->data.ints[row], (int32_t) e->value.v.i};
-	else if (!bf_numeric_decode(bf_lane_view(y, row), &b))
+	else if (!bfi_decimal_at(y, row, &b))
 		return false;
 	/* The product of two such values is short enough. */
 	if (e->low == BF_NUMERIC_MULTIPLY && a.value == (int32_t) a.value &&
@@ -175,10 +175,10 @@ number_result(const BfExpr *e, const BfLane *x, int64_t row, uint8_t *scratch, v
 			return ints[row] == d.value;
 		case BF_NUMERIC_HASH: ints[row] = hash_of(numeric, (int32_t) e->high, scratch); return true;
 		case BF_NUMERIC_TO_FLOAT:
-			return bf_numeric_decode(numeric, &d) && bf_decimal_to_float(d, (double *) out + row);
+			return bfi_decimal_at(x, row, &d) && bf_decimal_to_float(d, (double *) out + row);
 		default:
 			BF_ASSERT(e->low == BF_NUMERIC_TO_INT);
-			if (!bf_numeric_decode(numeric, &d) || !round_to(&d, e->high, (BfMath) e->value.v.i))
+			if (!bfi_decimal_at(x, row, &d) || !round_to(&d, e->high, (BfMath) e->value.v.i))
 				return false;
 			ints[row] = (int64_t) d.value;
 			return ints[row] == d.value;
@@ -266,7 +266,10 @@ compute_row(BfiNode *node, const BfLane *x, const BfLane *y, int64_t row, Decode
 	if (node->expr.low == BF_NUMERIC_KEY)
 		*view = bf_numeric_key(bf_lane_view(x, row), *room);
 	else if (decimal_result(&node->expr, x, y, row, &d))
+	{
 		*view = bf_numeric_encode(d, *room);
+		node->numerics->values[row] = bfi_hold(d);
+	}
 	else
 		return false;
 	*room += view->len;
@@ -288,7 +291,10 @@ repeat_result(BfiNode *node, int32_t row, int32_t before)
 	uint8_t *results = node->room.data;
 
 	if (node->expr.kind == BF_LANE_BYTES)
-		((BfView *) node->room.data)[row] = ((BfView *) node->room.data)[before];
+	{
+		node->numerics->views[row] = node->numerics->views[before];
+		node->numerics->values[row] = node->numerics->values[before];
+	}
 	else
 		memcpy(results + (size_t) row * bytes, results + (size_t) before * bytes, sizeof(int64_t));
 }
@@ -307,7 +313,10 @@ compute_rows(BfArena *a, BfiNode *node, const BfiTextCall *call, uint64_t *rows,
 	uint8_t *room;
 
 	BF_TRY(make_room(a, node, call, rows, &room, err));
-	memset(node->room.data, 0, (size_t) call->n * bf_lane_value_bytes(node->expr.kind));
+	if (node->expr.kind == BF_LANE_BYTES)
+		bfi_held_clear(node->numerics, call->n);
+	else
+		memset(node->room.data, 0, (size_t) call->n * bf_lane_value_bytes(node->expr.kind));
 	bfi_compute_small(node, x, y, call->n, rows, &room);
 	for (int32_t w = 0; w < bf_lane_words(call->n); w++)
 		for (uint64_t left = rows[w]; left != 0; left &= left - 1)
@@ -330,7 +339,7 @@ static BfStatus
 compute_entries(BfArena *a, BfiNode *node, const BfiTextCall *call, bool *done, BfError *err)
 {
 	const BfLane *x = call->args[0];
-	const BfLane entries = {BF_LANE_BYTES, .data = x->data};
+	const BfLane entries = {BF_LANE_BYTES, .data = x->data, .held = x->held};
 	const BfLane *y = call->args[node->expr.n_args - 1];
 	const BfLane *const args[] = {&entries, y == x ? &entries : y};
 	int64_t *numbers = node->room.data;
@@ -368,6 +377,12 @@ bfi_compute_numeric(BfArena *a, BfiNode *node, const BfiTextCall *call, BfError 
 	{
 		node->lane = bf_lane_nulls(node->expr.kind);
 		return BF_OK;
+	}
+	if (node->expr.kind == BF_LANE_BYTES)
+	{
+		if (node->numerics == NULL)
+			BF_NEW(a, node->numerics, 1, err);
+		node->lane.held = node->lane.data.raw = node->room.data = node->numerics;
 	}
 	for (int32_t w = 0; w < bf_lane_words(n); w++)
 	{

@@ -4,6 +4,7 @@
 #include "engine/compute/numeric_small.h"
 
 #include "engine/compute/internal.h"
+#include "engine/compute/numeric_held.h"
 #include "vec/type.h"
 
 typedef struct Operand
@@ -28,7 +29,7 @@ value_at(const Operand *o, int64_t row, BfiSmall *out)
 {
 	*out = o->fixed;
 	if (o->lane.kind == BF_LANE_BYTES)
-		return o->is_constant || bfi_small_decode(bf_lane_view(&o->lane, row), out);
+		return o->is_constant || bfi_small_at(&o->lane, row, out);
 	out->value = o->lane.data.ints[row];
 	return out->scale <= BFI_SMALL_DIGITS;
 }
@@ -46,7 +47,7 @@ compute_row(BfNumericFunction f, BfiSmall a, BfiSmall b, void *results, int64_t 
 	const bf_i128 result = f == BF_NUMERIC_MULTIPLY ? (bf_i128) a.value * b.value
 						   : f == BF_NUMERIC_ADD	? at_scale(a, scale) + at_scale(b, scale)
 													: at_scale(a, scale) - at_scale(b, scale);
-	BfView *view = (BfView *) results + row;
+	BfiHeldNumerics *made = results;
 
 	if (f == BF_NUMERIC_COMPARE)
 	{
@@ -55,8 +56,9 @@ compute_row(BfNumericFunction f, BfiSmall a, BfiSmall b, void *results, int64_t 
 	}
 	if (result != (int64_t) result)
 		return false;
-	*view = bfi_small_encode((BfiSmall){(int64_t) result, scale}, *room);
-	*room += view->len;
+	made->values[row] = bfi_hold_small((BfiSmall){(int64_t) result, scale});
+	made->views[row] = bfi_small_encode((BfiSmall){(int64_t) result, scale}, *room);
+	*room += made->views[row].len;
 	return true;
 }
 
@@ -79,7 +81,7 @@ first_digit_at(const Operand *o, int64_t row, BfiSmall d, int32_t *weight, uint3
 }
 
 static inline bool
-divide_row(const Operand *operands, BfiSmall a, BfiSmall b, BfView *results, int64_t row,
+divide_row(const Operand *operands, BfiSmall a, BfiSmall b, BfiHeldNumerics *made, int64_t row,
 		   uint8_t **room)
 {
 	const uint64_t size = a.value < 0 ? -(uint64_t) a.value : (uint64_t) a.value;
@@ -99,9 +101,10 @@ divide_row(const Operand *operands, BfiSmall a, BfiSmall b, BfView *results, int
 		size >= (bf_u128) bf_power_of_ten(BF_DECIMAL_SCALE_MAX - 1 - shift))
 		return false;
 	quotient = (bf_i128) ((size * (bf_u128) bf_power_of_ten(shift) + divisor / 2) / divisor);
-	results[row] = bf_numeric_encode_parts((a.value < 0) != (b.value < 0) ? -quotient : quotient,
-										   scale, *room);
-	*room += results[row].len;
+	quotient = (a.value < 0) != (b.value < 0) ? -quotient : quotient;
+	made->values[row] = bfi_hold((BfDecimal){quotient, scale});
+	made->views[row] = bf_numeric_encode_parts(quotient, scale, *room);
+	*room += made->views[row].len;
 	return true;
 }
 

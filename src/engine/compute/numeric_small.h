@@ -29,13 +29,24 @@ bfi_small_digit(const uint8_t *last, uint32_t n, uint32_t back)
 	return bf_load16le(last - 2 * (size_t) BF_MIN(back, n)) & -(uint64_t) (back < n);
 }
 
+/* Divides a multiple of 10^digits by that number, where digits < 8. */
+static inline int64_t
+bfi_without_zeros(int64_t multiple, int32_t digits)
+{
+/* A multiple of 5 times this number is its fifth, modulo 2^64. */
+#define F UINT64_C(0xCCCCCCCCCCCCCCCD)
+	/* clang-format off */
+	static const uint64_t fifths[] = {1, F, F*F, F*F*F, F*F*F*F, F*F*F*F*F, F*F*F*F*F*F, F*F*F*F*F*F*F};
+	/* clang-format on */
+#undef F
+
+	return (int64_t) ((uint64_t) (multiple >> digits) * fifths[digits]);
+}
+
 /* Returns false if the numeric is not small. */
 static inline bool
 bfi_small_decode(BfView numeric, BfiSmall *out)
 {
-	/* A multiple of 5 times this number is its fifth, modulo 2^64. */
-	const uint64_t fifth = UINT64_C(0xCCCCCCCCCCCCCCCD);
-	static const uint64_t fifths[] = {1, fifth, fifth * fifth, fifth * fifth * fifth};
 	const uint32_t n = numeric.len / 2 - 1;
 	uint32_t head;
 	uint64_t size = 0;
@@ -57,7 +68,8 @@ bfi_small_decode(BfView numeric, BfiSmall *out)
 			(shift <= -BFI_NUMERIC_BASE_DIGITS) ||
 		size >= (uint64_t) bf_powers_of_ten[BFI_SMALL_DIGITS - up])
 		return false;
-	size = (size >> (up - shift)) * fifths[up - shift] * (uint64_t) bf_powers_of_ten[up];
+	size =
+		(uint64_t) bfi_without_zeros((int64_t) size, up - shift) * (uint64_t) bf_powers_of_ten[up];
 	out->value = (head & 0x2000) != 0 ? -(int64_t) size : (int64_t) size;
 	return true;
 }
@@ -74,17 +86,26 @@ bfi_four_digits_of(uint64_t value)
 		   (uint64_t) (low % base) << 48;
 }
 
+/* The scale and the weight's size are below 64. Returns the header's length. */
+static inline uint32_t
+bfi_put_short_head(bool negative, int32_t scale, int32_t weight, uint8_t *to)
+{
+	const uint16_t head =
+		(uint16_t) (0x8000 | (negative ? 0x2000 : 0) | scale << 7 | (weight & 0x7F));
+
+	memcpy(to, &head, sizeof head);
+	return sizeof head;
+}
+
 /* Stores a numeric that is `padded` / BFI_NUMERIC_BASE^fraction, where 0 < padded < 10^16. */
 static inline BfView
 bfi_small_put(uint64_t padded, int32_t fraction, bool negative, int32_t scale, uint8_t *to)
 {
 	const uint64_t digits = bfi_four_digits_of(padded);
 	const int32_t leading = __builtin_ctzll(digits) / 16;
-	const uint16_t head = (uint16_t) (0x8000 | (negative ? 0x2000 : 0) | scale << 7 |
-									  ((3 - leading - fraction) & 0x7F));
 
-	memcpy(to, &head, sizeof head);
-	bf_store64le(to + sizeof head, digits >> 16 * leading);
+	bf_store64le(to + bfi_put_short_head(negative, scale, 3 - leading - fraction, to),
+				 digits >> 16 * leading);
 	return (BfView){to, 2 * (uint32_t) (5 - leading - __builtin_clzll(digits) / 16)};
 }
 
@@ -100,6 +121,26 @@ bfi_small_encode(BfiSmall d, uint8_t *to)
 		return bf_numeric_encode_parts(d.value, d.scale, to);
 	return bfi_small_put(size * (uint64_t) bf_powers_of_ten[padding], fraction, d.value < 0,
 						 d.scale, to);
+}
+
+static inline bool
+bfi_has_bits(bf_i128 value, int bits)
+{
+	return (uint64_t) (value >> bits) + 1 <= 1;
+}
+
+/* Returns false unless the sum has the term's scale already, and stays below 38 digits. */
+static inline bool
+bfi_numeric_sum_add_short(BfNumericSum *sum, BfDecimal term)
+{
+	const uint32_t shift = (uint32_t) (sum->scale - term.scale);
+
+	if (!bfi_has_bits(sum->value, 124) || shift > BFI_SMALL_DIGITS ||
+		!(shift <= 8 ? bfi_has_bits(term.value, 96) : term.value == (int64_t) term.value))
+		return false;
+	sum->value += term.value * (uint64_t) bf_powers_of_ten[shift];
+	sum->any = true;
+	return true;
 }
 
 /* A number that never falls as the numeric rises. Numerics with the same first digits tie. */

@@ -1,20 +1,7 @@
 /*
  * engine/compute/numeric_sum.c: exact sums of numerics of any length; see numeric.h.
  */
-#include "engine/compute/numeric_internal.h"
-
-#include "vec/powers.h"
-
-/* Such a term, shifted by so many digits, and such a sum have fewer than 38 digits together. */
-#define TERM_BITS 96
-#define SHIFT_DIGITS_MAX 8
-#define SUM_BITS 124
-
-static inline bool
-has_bits(bf_i128 value, int bits)
-{
-	return (uint64_t) (value >> bits) + 1 <= 1;
-}
+#include "engine/compute/numeric_small.h"
 
 /* The sum of two numerics of which at least one is not finite. */
 static BfStatus
@@ -61,12 +48,8 @@ bf_numeric_sum_add(BfArena *a, BfNumericSum *sum, BfView numeric, BfError *err)
 
 	sum->any = true;
 	is_short = bf_numeric_decode(numeric, &term);
-	if (BF_LIKELY(is_short && (uint32_t) (sum->scale - term.scale) <= SHIFT_DIGITS_MAX &&
-				  has_bits(term.value, TERM_BITS) && has_bits(sum->value, SUM_BITS)))
-	{
-		sum->value += term.value * bf_powers_of_ten[sum->scale - term.scale];
+	if (BF_LIKELY(is_short && bfi_numeric_sum_add_short(sum, term)))
 		return BF_OK;
-	}
 	if (is_short && bf_decimal_add((BfDecimal){sum->value, sum->scale}, term, &total))
 	{
 		sum->value = total.value;

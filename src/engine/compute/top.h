@@ -22,11 +22,19 @@ typedef struct BfTop
 static inline int64_t
 bf_top_bytes_rank(BfView text)
 {
-	uint8_t head[8] = {0};
+	uint64_t head = 0;
 
-	if (text.len > 0)
-		memcpy(head, text.ptr, text.len < sizeof head ? text.len : sizeof head);
-	return (int64_t) bf_load64be(head) ^ INT64_MIN;
+	if (text.len >= 4)
+	{
+		const uint32_t behind = text.len < 8 ? text.len - 4 : 4; /* the two loads may overlap */
+
+		head = (uint64_t) bf_load32be(text.ptr) << 32 | (uint64_t) bf_load32be(text.ptr + behind)
+															<< (32 - 8 * behind);
+	}
+	else
+		for (uint32_t i = 0; i < text.len; i++)
+			head |= (uint64_t) text.ptr[i] << (56 - 8 * i);
+	return (int64_t) head ^ INT64_MIN;
 }
 
 /* Sees the rows whose bits are set, and clears those that are out. `key`: INT, FLOAT, or BYTES in

@@ -15,12 +15,14 @@ END
 
 my @columns = qw(few wide whole mixed);
 my @forms = ('@', '@ + wide', 'few - @', '@ * few', '@ * n', '@ * 1.50', '@ * @', '@ / nullif(n, 0)', '@ / nullif(few, 0)', '3 / nullif(@, 0)', '@ / 250', '@ / 12345678',
-	'@ / few', 'round(@ / 7)', 'round(@, 1)', '@ < wide', '@ >= 2.5', 'n = @', '@::float8', '@::text');
+	'@ / few', 'round(@ / 7)', 'round(@, 1)', '@ < wide', '@ >= 2.5', 'n = @', '@::float8', '@::text',
+	'@ / 7 * few - @', '(@ * whole + wide) / 3', 'abs(@ / 3)::float8', 'CASE WHEN n > 0 THEN @ * few ELSE wide END + @ * few');
 
 for my $column (@columns)
 {
 	same("arithmetic on $column", q{}, map { "($_)::text" } map { s/@/$column/grx } @forms);
 }
+same_rows('sums of results', q{}, q{.}, map { "SELECT n, sum($_ / 7), sum($_ * whole), avg($_ * few / 3), sum($_ - wide) FROM @@ GROUP BY 1 ORDER BY 1" } @columns);
 
 # The seed makes the same queries in each run.
 srand(1);
