@@ -170,9 +170,10 @@ join(void *thread)
 }
 
 int
-bifang_workers_max(void)
+bifang_workers_max(bool leaves_half)
 {
-	const int allowed = Min(bifang_threads_for(bifang_thread_rows_min), THREADS_MAX / 2);
+	const int all = bifang_threads_for(bifang_thread_rows_min);
+	const int allowed = Min(leaves_half ? (all + 1) / 2 : all, THREADS_MAX / 2);
 	cpu_set_t cpus;
 
 	if (bifang_cores > 0)

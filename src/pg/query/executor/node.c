@@ -20,16 +20,20 @@ bifang_scan_of(PlanState *ps)
 }
 
 /* The subqueries of the topmost node and of its outer inputs run once. Every parallel scan depends
- * on a parameter of its Gather, whether or not that runs again. */
+ * on a parameter of its Gather, whether or not that runs again. Every scan below an INSERT depends
+ * on the parameter of rechecks, which an INSERT never makes. */
 static bool
 expects_rescans(const ForeignScanState *node)
 {
 	const Plan *plan = node->ss.ps.plan;
+	const Plan *root = node->ss.ps.state->es_plannedstmt->planTree;
 	Bitmapset *changing = bms_copy(plan->extParam);
 	ListCell *subquery;
 	ListCell *param;
 
-	for (const Plan *top = node->ss.ps.state->es_plannedstmt->planTree; top != NULL;
+	if (IsA(root, ModifyTable) && ((const ModifyTable *) root)->operation == CMD_INSERT)
+		changing = bms_del_member(changing, ((const ModifyTable *) root)->epqParam);
+	for (const Plan *top = root; top != NULL;
 		 top = IsA(top, SubqueryScan) ? ((const SubqueryScan *) top)->subplan : top->lefttree)
 		foreach (subquery, top->initPlan)
 			foreach (param, lfirst_node(SubPlan, subquery)->setParam)

@@ -83,6 +83,17 @@ build_operators(State *s)
 	MemoryContextSwitchTo(old);
 }
 
+static bool
+feeds_files(const Plan *root)
+{
+	const BifangSubstitute *input =
+		IsA(root, ModifyTable) && ((const ModifyTable *) root)->operation == CMD_INSERT
+			? bifang_substitute_of(outerPlan(root))
+			: NULL;
+
+	return input != NULL && input->kind == &bifang_write_kind;
+}
+
 /* Few of its expressions ever run in the executor, so they are not compiled. */
 static void
 begin(CustomScanState *node, EState *estate, int eflags)
@@ -96,7 +107,7 @@ begin(CustomScanState *node, EState *estate, int eflags)
 		node->custom_ps = list_make1(ExecInitNode(s->node.substitute->recheck, estate, eflags));
 		return;
 	}
-	s->node.engine = bifang_engine_of(estate);
+	s->node.engine = bifang_engine_of(estate, feeds_files(estate->es_plannedstmt->planTree));
 	bifang_foreach (Plan, child, s->node.substitute->scan.custom_plans)
 		node->custom_ps =
 			lappend(node->custom_ps, ExecInitNode(child, estate, eflags & ~EXEC_FLAG_REWIND));
