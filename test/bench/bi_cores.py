@@ -88,6 +88,7 @@ class Machine:
 
     def session(self, database: Database, path: str, timeout: float) -> Session:
         limits = f"-c max_parallel_workers_per_gather={self.cores - 1} -c max_parallel_workers={self.cores}"
+        limits += f" -c max_parallel_maintenance_workers={self.cores - 1}"
         return Session(database.name, path, timeout, f"{limits} -c bifang.cores={self.cores}")
 
     def duckdb(self, files: Files) -> DuckDB:
@@ -127,7 +128,7 @@ def measure_queries(machine: Machine, choice: Choice, database: Database, o: arg
 
 
 def measure_writes(machine: Machine, database: Database, o: argparse.Namespace) -> dict[str, float]:
-    """DuckDB writes the same rows as Parquet with zstd. The compaction rewrites all files, since each has deleted rows."""
+    """DuckDB writes the same rows as Parquet with zstd. The compaction rewrites all files, each of which has deleted rows."""
     source = database.prepare(Schema("hits", "duckdb"))
     target = bi_data.BUILD / "cores.parquet"
     with closing(machine.session(database, str(source), o.timeout)) as ours, closing(machine.duckdb(database.files(source))) as peer:
@@ -137,7 +138,7 @@ def measure_writes(machine: Machine, database: Database, o: argparse.Namespace) 
         ours.db.execute("SELECT bifang.flush('written.hits')")
         ours.db.execute("DELETE FROM written.hits WHERE refresh = 1")
         ours.db.execute("SELECT bifang.flush('written.hits')")
-        compaction = machine.time(ours.pid, partial(ours.db.execute, "SELECT bifang.compact('written.hits')"))
+        compaction = machine.time(ours.pid, partial(ours.db.execute, "SELECT bifang.optimize('written.hits', rewrite => 'all')"))
         ours.db.execute("DROP SCHEMA written CASCADE")
         copy = machine.time(os.getpid(), partial(peer.db.execute, f"COPY ({SCAN}) TO '{target}' (COMPRESSION zstd)"))
     target.unlink()

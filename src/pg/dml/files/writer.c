@@ -4,8 +4,8 @@
  *   put --> [sort.c, if the table has an order] --> [lake/write/encoder.h] -->
  * parquet/write/data_files.h
  *
- * Maintenance does without the encoder: it runs beside the application, and is to take one CPU and
- * no more than bifang.optimize_memory. Threads cannot share the columns of variants.
+ * Background maintenance does without the encoder: it runs beside the application, and is to take
+ * one CPU and no more than bifang.optimize_memory. Threads cannot share the columns of variants.
  */
 #include "pg/dml/files/writer.h"
 
@@ -16,7 +16,6 @@
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
-#include "pg/server/threads.h"
 #include "utils/memutils.h"
 #include "lake/write/encoder.h"
 
@@ -27,6 +26,7 @@ struct BifangFileWriter
 	BfArena *arena;
 	BfDataFiles *files;
 	BfEncoder *encoder; /* NULL: rows go straight to `files` */
+	MemoryContextCallback stop;
 	BifangSort *sort; /* the current partition's rows; NULL if it has none, or there is no order */
 	MemoryContext sort_cxt;
 	int32 n_watched;   /* files that an abort removes */
@@ -47,6 +47,21 @@ next_name(void *arg, const char **path, BfError *err)
 	return bf_new_data_path(w->arena, w->spec.place, BF_DATA_FILE_SUFFIX, path, err);
 }
 
+static void
+stop_encoder(void *encoder)
+{
+	bf_encoder_stop(encoder);
+}
+
+/* The newest callback of a context runs first, so the threads end before the arenas are freed. */
+static void
+begin_encoder(BifangFileWriter *w, const BfDataFilesWhat *what)
+{
+	BIFANG_CALL(bf_encoder_new, w->arena, w->files, what, w->spec.n_threads, &w->encoder);
+	w->stop = (MemoryContextCallback){.func = stop_encoder, .arg = w->encoder};
+	MemoryContextRegisterResetCallback(w->cxt, &w->stop);
+}
+
 BifangFileWriter *
 bifang_file_writer_new(const BifangFileWriterSpec *spec)
 {
@@ -61,9 +76,9 @@ bifang_file_writer_new(const BifangFileWriterSpec *spec)
 	*w = (BifangFileWriter){.spec = *spec, .cxt = CurrentMemoryContext};
 	w->arena = bifang_arena(w->cxt, "data files", BIFANG_ARENA_MAX_SCAN);
 	BIFANG_CALL(bf_data_files_new, w->arena, &what, &w->files);
-	if (spec->of_statement && !bf_fields_have_variant(what.schema->fields, what.schema->n_fields))
-		BIFANG_CALL(bf_encoder_new, w->arena, w->files, &what,
-					Max(bifang_threads_for(PG_INT32_MAX) - 1, 0), &w->encoder);
+	if ((spec->of_statement || spec->n_threads > 0) &&
+		!bf_fields_have_variant(what.schema->fields, what.schema->n_fields))
+		begin_encoder(w, &what);
 	return w;
 }
 
@@ -166,11 +181,4 @@ bifang_file_writer_next(BifangFileWriter *w, BfArena *a, BfIceNewFile *out)
 	BIFANG_CALL(bf_file_layout_entry, a, w->spec.layout, w->spec.table->schema,
 				&complete[w->n_described++], out);
 	return true;
-}
-
-void
-bifang_file_writer_stop(BifangFileWriter *w)
-{
-	if (w->encoder != NULL)
-		bf_encoder_stop(w->encoder);
 }

@@ -22,10 +22,10 @@ typedef struct BifangFileWriterSpec
 	int64 target_bytes;
 	BifangMoves *moves; /* is told the origin of each written row; may be NULL */
 	BfBuffer *order;	/* gets the `row` of each written row's origin, as an int32; may be NULL */
+	int n_threads;		/* that may encode beside the backend */
 	/*
-	 * True if the writer belongs to a statement, and so encodes on threads. It may get rows within
-	 * a subtransaction of one of the statement's functions, so the caller says when an abort is to
-	 * remove the files.
+	 * True if the writer belongs to a statement. It may get rows within a subtransaction of one of
+	 * the statement's functions, so the caller says when an abort is to remove the files.
 	 */
 	bool of_statement;
 } BifangFileWriterSpec;
@@ -36,7 +36,8 @@ typedef struct BifangFileWriterSpec
  */
 extern void bifang_file_layout(BfArena *a, const BfIceTable *t, bool lineage, BfFileLayout *out);
 
-/* Creates a writer of data files in the current memory context. */
+/* Creates a writer of data files in the current memory context, with which its threads end. The
+ * layout must be in that context or in one above it. */
 extern BifangFileWriter *bifang_file_writer_new(const BifangFileWriterSpec *spec);
 /* Adds rows of the current partition. `origins` has an element for each row of the batch. */
 extern void
@@ -49,7 +50,5 @@ extern bool bifang_file_writer_next(BifangFileWriter *w, BfArena *a, BfIceNewFil
 extern void bifang_file_writer_watch(BifangFileWriter *w);
 /* Drops the rows of a partition that was not ended. */
 extern void bifang_file_writer_drop_rows(BifangFileWriter *w);
-/* Stops the threads of a statement's writer, before its memory is freed. Raises nothing. */
-extern void bifang_file_writer_stop(BifangFileWriter *w);
 
 #endif

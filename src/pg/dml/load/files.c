@@ -9,6 +9,7 @@
 #include "pg/dml/files/writer.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/threads.h"
 #include "vec/fields.h"
 #include "lake/write/partitions.h"
 
@@ -56,9 +57,9 @@ bifang_load_files_new(const BifangTable *t, bool wants_order)
 	}
 	if (wants_order && (f->waiting != NULL || f->layout.order.n_fields > 0))
 		BIFANG_CALL(bf_buffer_new, f->arena, MaxAllocSize, &f->order);
-	f->writer = bifang_file_writer_new(
-		&(BifangFileWriterSpec){t->ice, &f->layout, place, bf_target_file_bytes(m),
-								.order = f->order, .of_statement = true});
+	f->writer = bifang_file_writer_new(&(BifangFileWriterSpec){
+		t->ice, &f->layout, place, bf_target_file_bytes(m), .order = f->order,
+		.n_threads = Max(bifang_threads_for(PG_INT32_MAX) - 1, 0), .of_statement = true});
 	return f;
 }
 
@@ -143,10 +144,4 @@ void
 bifang_load_files_watch(BifangLoadFiles *f)
 {
 	bifang_file_writer_watch(f->writer);
-}
-
-void
-bifang_load_files_stop(BifangLoadFiles *f)
-{
-	bifang_file_writer_stop(f->writer);
 }

@@ -31,7 +31,5 @@ extern void bifang_load_files_put(BifangLoadFiles *f, const BfBatch *batch);
 extern const BfIceNewFile *bifang_load_files_end(BifangLoadFiles *f, int32 *n, const int32 **order);
 /* Registers the completed files for removal if the current subtransaction aborts. */
 extern void bifang_load_files_watch(BifangLoadFiles *f);
-/* Stops the threads, and must be called before the memory context is freed. Raises nothing. */
-extern void bifang_load_files_stop(BifangLoadFiles *f);
 
 #endif

@@ -218,7 +218,6 @@ free_load(BifangLoad *load)
 {
 	Load *l = (Load *) load;
 
-	bifang_load_files_stop(l->writing);
 	dlist_delete(&l->node);
 	MemoryContextDelete(l->cxt);
 }

@@ -19,6 +19,7 @@
 #include "pg/server/host.h"
 #include "pg/server/progress.h"
 #include "pg/server/storage/storage.h"
+#include "pg/server/threads.h"
 
 /* ---- files ---- */
 
@@ -143,12 +144,26 @@ note_files(const BifangPass *p, int first)
 							  p->files[i].record_count);
 }
 
+/* Somebody waits for the maintenance that a session runs, as for CREATE INDEX. */
+static int
+threads_for(const BfInput *inputs, int n)
+{
+	double rows = 0;
+
+	if (IsBackgroundWorker)
+		return 0;
+	for (int i = 0; i < n; i++)
+		rows += (double) inputs[i].file->record_count;
+	return Max(Min(bifang_threads_for(rows) - 1, max_parallel_maintenance_workers), 0);
+}
+
 bool
 bifang_pass_write_partition(BifangPass *p, const BfInput *inputs, int n)
 {
 	const BifangScratch scratch = bifang_scratch_begin("bifang partition");
 	BifangFileWriter *w = bifang_file_writer_new(
-		&(BifangFileWriterSpec){p->lake->table, &p->layout, p->place, p->target_bytes, p->moves});
+		&(BifangFileWriterSpec){p->lake->table, &p->layout, p->place, p->target_bytes, p->moves,
+								.n_threads = threads_for(inputs, n)});
 	const int first_done = p->n_done;
 	const int first_file = p->n_files;
 	const BifangLedger *damaged;

@@ -89,5 +89,23 @@ my $all = sql(q{SELECT in_any_order('h', 'TABLE t')});
 is(sql(q{SELECT in_any_order('l', 'TABLE copy')}), $all, 'a load has all rows');
 sql(q{SELECT bifang.optimize('l.copy', rewrite => 'all')});
 is(sql(q{SELECT in_any_order('l', 'TABLE copy')}), $all, 'compaction keeps them');
+like(sql('BEGIN; EXPLAIN (ANALYZE, VERBOSE) INSERT INTO l.copy SELECT * FROM l.t; ROLLBACK'), qr/Foreign \s Scan .* Threads: \s [1-9]/sx,
+	'the scan below an INSERT has threads');
+
+# The session compacts again and again, until it is stopped at a moment when it has threads.
+for my $stop (qw(pg_cancel_backend pg_terminate_backend))
+{
+	my $run = start_script($node, q{SET application_name = compacts;
+		DO $$BEGIN LOOP BEGIN PERFORM bifang.optimize('l.copy', rewrite => 'all'); RAISE division_by_zero; EXCEPTION WHEN division_by_zero THEN END; END LOOP; END$$;
+		SELECT count(*) FROM l.copy});
+
+	$node->poll_query_until('postgres', q{SELECT count(*) = 1 FROM pg_stat_activity WHERE application_name = 'compacts'});
+	sql(qq{SET statement_timeout = '${PostgreSQL::Test::Utils::timeout_default}s'; DO \$\$DECLARE p int = pid FROM pg_stat_activity WHERE application_name = 'compacts';
+		BEGIN LOOP EXIT WHEN count(*) > 1 FROM pg_ls_dir('/proc/' || p || '/task'); END LOOP; PERFORM $stop(p); END\$\$});
+	like(join(q{}, finish_script($run)), $stop =~ /cancel/x ? qr/\A60000 .* canceling/sx : qr/terminating \s connection \s due \s to \s admin/x, "$stop stops a compaction on threads");
+	$node->poll_query_until('postgres', q{SELECT count(*) = 0 FROM pg_stat_activity WHERE application_name = 'compacts'});
+	is(sql(q{SELECT in_any_order('l', 'TABLE copy')}), $all, 'and the table has its rows');
+}
+unlike(slurp_file($node->logfile), qr/terminated \s by \s signal/x, 'no process has crashed');
 
 done_testing();
