@@ -210,10 +210,4 @@ extern BifangFlatFn bifang_choose_nested(BifangOut *o, const BifangOutWhat *what
 extern void
 bifang_json_value(BifangOut *o, const BfField *f, const BfVector *v, int32 row, StringInfo s);
 
-/* domains.c */
-
-/* Checks a value as domain_check() does. *state begins as NULL, and then lives in cxt. */
-extern void
-bifang_domain_check(Datum value, bool is_null, Oid domain, void **state, MemoryContext cxt);
-
 #endif

@@ -98,5 +98,8 @@ extern bool bifang_out_convert(BifangOut *o, const BfVector *v, const BifangRowN
 							   Datum *values, bool *isnull);
 /* The error context callback that is set while an input function or a domain's check runs. */
 extern void bifang_out_context(void *arg);
+/* Checks a value as a scan does (domains.c). *state begins as NULL, and then lives in cxt. */
+extern void
+bifang_domain_check(Datum value, bool is_null, Oid domain, void **state, MemoryContext cxt);
 
 #endif

@@ -143,27 +143,39 @@ value_or_null(const Target *t, AttrNumber attnum)
 									 : makeNullConst(a->atttypid, a->atttypmod, a->attcollation));
 }
 
+/* The planner splits IS NULL on a bare row into tests of its fields, dropped columns among them. */
+static Node *
+whole_row(const Target *t, Oid type)
+{
+	RowExpr *row = makeNode(RowExpr);
+	ConvertRowtypeExpr *whole = makeNode(ConvertRowtypeExpr);
+
+	row->row_typeid = whole->resulttype = type;
+	row->row_format = whole->convertformat = COERCE_IMPLICIT_CAST;
+	row->location = whole->location = -1;
+	for (AttrNumber attnum = 1; attnum <= RelationGetNumberOfAttributes(t->rel); attnum++)
+		row->args = lappend(row->args, value_or_null(t, attnum));
+	whole->arg = (Expr *) row;
+	return (Node *) whole;
+}
+
 static Node *
 over_values(Node *node, Target *t)
 {
 	const Var *column = (const Var *) node;
-	RowExpr *row;
 
 	if (node == NULL || !IsA(node, Var))
 		return expression_tree_mutator(node, over_values, t);
 	if (column->varattno > 0)
 		return value_or_null(t, column->varattno);
+	if (column->varattno == TableOidAttributeNumber)
+		return (Node *) makeConst(OIDOID, -1, InvalidOid, sizeof(Oid),
+								  ObjectIdGetDatum(RelationGetRelid(t->rel)), false, true);
 	if (column->varattno < 0)
 		ereport(ERROR, (errcode(ERRCODE_INVALID_COLUMN_REFERENCE),
-						errmsg("WHERE of a COPY cannot use a system column"),
-						errhint("A row has none before it is stored.")));
-	row = makeNode(RowExpr);
-	row->row_typeid = column->vartype;
-	row->row_format = COERCE_IMPLICIT_CAST;
-	row->location = -1;
-	for (AttrNumber attnum = 1; attnum <= RelationGetNumberOfAttributes(t->rel); attnum++)
-		row->args = lappend(row->args, value_or_null(t, attnum));
-	return (Node *) row;
+						errmsg("WHERE of a COPY cannot use this system column"),
+						errhint("A row has only tableoid before it is stored.")));
+	return whole_row(t, column->vartype);
 }
 
 static Node *

@@ -44,6 +44,7 @@ struct BifangModify
 	/* A direct load has ended the key guard; writing to the log needs a new guard. */
 	bool guard_rests;
 	List *key_columns;
+	List *domains;		  /* the columns that have a domain as their type; see modify.c */
 	bool does_update;	  /* the statement has ON CONFLICT DO UPDATE that uses old values */
 	BifangModify *routed; /* writes the rows that an UPDATE moves here from other partitions */
 

@@ -18,7 +18,10 @@
 #include "utils/lsyscache.h"
 
 #include "pg/catalog/restoring.h"
+#include "pg/convert/out.h"
 #include "pg/server/dump_script.h"
+#include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 
 /* Setting up ---------------------------------------------------------------------------------- */
@@ -422,11 +425,45 @@ bifang_modify_of_sink(EState *estate, BifangSink *sink)
 	return m;
 }
 
+typedef struct DomainColumn
+{
+	int index;
+	Oid type;
+	void *checks;
+} DomainColumn;
+
+static void
+find_domains(BifangModify *m, TupleDesc desc)
+{
+	MemoryContext caller = MemoryContextSwitchTo(m->estate->es_query_cxt);
+
+	for (int i = 0; i < desc->natts; i++)
+	{
+		const Oid type = TupleDescAttr(desc, i)->atttypid;
+
+		if (type >= FirstNormalObjectId && get_typtype(type) == TYPTYPE_DOMAIN)
+			m->domains = lappend(m->domains, BIFANG_NEW(DomainColumn, .index = i, .type = type));
+	}
+	MemoryContextSwitchTo(caller);
+}
+
+/* COPY does not check the domain of a column that it leaves NULL, but a scan would refuse the row.
+ */
+static void
+check_null_domains(const BifangModify *m, const TupleTableSlot *slot)
+{
+	bifang_foreach (DomainColumn, c, m->domains)
+		if (slot->tts_isnull[c->index])
+			bifang_domain_check((Datum) 0, true, c->type, &c->checks, m->estate->es_query_cxt);
+}
+
 void
 bifang_modify_attach(BifangModify *m, ResultRelInfo *rri)
 {
 	BifangModify *updating = rri->ri_FdwState;
 
+	if (m->sink == NULL)
+		find_domains(m, RelationGetDescr(rri->ri_RelationDesc));
 	if (updating != NULL)
 		updating->routed = m;
 	else
@@ -466,6 +503,7 @@ bifang_modify_insert(EState *estate, ResultRelInfo *rri, TupleTableSlot *slot)
 	if (m->changer != NULL)
 		m = m->routed;
 	bifang_modify_check_row(m, rri, slot);
+	check_null_domains(m, slot);
 	if (m->sink == NULL)
 		return add_row(m, slot);
 	m->sink->add(m->sink, slot);

@@ -52,6 +52,10 @@ for my $rule ('INSTEAD NOTHING', 'INSTEAD INSERT INTO other VALUES (new.id)', 'A
 is(sql("CREATE TABLE d (id int, n serial); COPY d (id) FROM $file WHERE n > 1; SELECT sum(id) FROM d"), 5, 'WHERE sees defaults');
 is(sql("CREATE DOMAIN needed AS int NOT NULL; CREATE TABLE w (gone int, id int, z needed, g int GENERATED ALWAYS AS (id * 2) STORED); ALTER TABLE w DROP gone;
 	COPY w (id) FROM $file WHERE w::text <> '(1,,)'; SELECT sum(g), count(z) FROM w"), '10|0', 'it sees the whole row, and the domain of an omitted column is not checked');
+is(sql("CREATE TABLE whole (gone int, id int); ALTER TABLE whole DROP gone;
+	COPY whole FROM $file WHERE whole IS NOT NULL AND tableoid = 'whole'::regclass; SELECT count(*) FROM whole"), 3, 'a dropped column is no NULL of the row');
+sql("CREATE TABLE needy (id int, z needed) USING bifang; COPY whole TO '$dir/ids.csv'");
+like(sql("COPY needy (id) FROM $_"), qr/^23502/x, "a lake table refuses a NULL that its scan would refuse: $_") for $file, "'$dir/ids.csv'";
 like(sql("COPY d (id) FROM $file WHERE id IN (SELECT 1)"), qr/^0A000/x, 'and has no subquery');
 is(sql("CREATE VIEW v AS TABLE other; COPY v FROM $file WHERE id > 1; SELECT count(*) FROM other"), 2, 'an updatable view takes rows');
 like(sql("CREATE RULE r AS ON INSERT TO other DO INSTEAD NOTHING; COPY v FROM $file; DROP RULE r ON other"), qr/^42809/x, 'unless a rule would get them');
