@@ -50,7 +50,6 @@ bifang_host_on_thread(const atomic_bool *cancelled)
 {
 	thread_cancelled = cancelled;
 	uselocale(c_locale);
-	bifang_host_use_regions();
 }
 
 void

@@ -70,10 +70,10 @@ bifang_host_rename_new(const BfHost *h, const char *from, const char *to, BfErro
 extern BfStatus bifang_host_unlink(const BfHost *h, const char *path, BfError *err);
 extern BfStatus bifang_host_rmdir(const BfHost *h, const char *dir, BfError *err);
 
-/* The calling thread takes its blocks from regions, which the backend does not. */
-extern void bifang_host_use_regions(void);
-
 /* For threads.c. */
+/* Between these calls the calling thread takes its blocks from a region; the backend never does. */
+extern void bifang_host_enter_region(void);
+extern void bifang_host_leave_region(void);
 extern bool bifang_host_is_on_thread(void);
 /* While deferred, `cancelled` serves no interrupt and reports only cancels and terminations. */
 extern void bifang_host_defer_interrupts(bool deferred);

@@ -32,7 +32,7 @@ static BfBlockCache cache;
 
 static Region regions[REGIONS_MAX];
 static uint8_t *_Atomic region_memory[REGIONS_MAX]; /* NULL: the region is not mapped */
-static atomic_uint n_regions_given;					/* since the backend last had no threads */
+static atomic_int n_owners[REGIONS_MAX];
 static atomic_int n_threads;
 static _Thread_local int own_region = -1;
 
@@ -56,8 +56,6 @@ take_from_own_region(size_t size)
 {
 	void *ptr = NULL;
 
-	if (own_region < 0)
-		own_region = (int) (n_regions_given++ % REGIONS_MAX);
 	pthread_mutex_lock(&regions[own_region].lock);
 	if (region_memory[own_region] == NULL)
 		region_memory[own_region] = map_block(BF_REGION_BYTES);
@@ -100,12 +98,27 @@ put_in_region(void *ptr, size_t size)
 	return false;
 }
 
-static _Thread_local bool uses_regions;
+/* A new thread takes over the first region that an ended one has left. With more threads than
+ * regions, some share one. */
+void
+bifang_host_enter_region(void)
+{
+	static pthread_mutex_t choosing = PTHREAD_MUTEX_INITIALIZER;
+
+	pthread_mutex_lock(&choosing);
+	own_region = 0;
+	for (int i = 1; i < REGIONS_MAX; i++)
+		if (n_owners[i] < n_owners[own_region])
+			own_region = i;
+	n_owners[own_region]++;
+	pthread_mutex_unlock(&choosing);
+}
 
 void
-bifang_host_use_regions(void)
+bifang_host_leave_region(void)
 {
-	uses_regions = true;
+	n_owners[own_region]--;
+	own_region = -1;
 }
 
 /* An open cursor keeps its threads, so the end of any thread frees the empty regions. */
@@ -123,8 +136,6 @@ bifang_host_count_threads(int n)
 		unmap_if_unused(i);
 		pthread_mutex_unlock(&regions[i].lock);
 	}
-	if (n == 0)
-		n_regions_given = 0;
 }
 
 void *
@@ -143,7 +154,7 @@ bifang_host_alloc(const BfHost *h, size_t size)
 		ptr = bf_block_cache_take(&cache, size);
 		pthread_mutex_unlock(&cache_lock);
 	}
-	if (ptr == NULL && size <= BF_REGION_BLOCK_BYTES_MAX && uses_regions)
+	if (ptr == NULL && size <= BF_REGION_BLOCK_BYTES_MAX && own_region >= 0)
 		ptr = take_from_own_region(size);
 	if (ptr != NULL)
 		return ptr;

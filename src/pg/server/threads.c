@@ -54,8 +54,10 @@ thread_main(void *arg)
 	Thread *t = arg;
 
 	bifang_host_on_thread(&t->cancelled);
+	bifang_host_enter_region();
 	t->work(t->arg);
 	bf_codec_end_thread();
+	bifang_host_leave_region();
 	return NULL;
 }
 
