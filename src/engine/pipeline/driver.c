@@ -104,6 +104,18 @@ bf_stream_open(BfOperator *input, bool whole, BfStream **out, BfError *err)
 }
 
 BfStatus
+bf_stream_open_halved(BfOperator *input, BfStream **out, BfError *err)
+{
+	BfEngine *e = input->engine;
+	BfStreamLimits limits = {.n_tasks = (e->n_workers + 1) / 2};
+
+	BF_TRY(bf_operator_start(input, err));
+	bf_engine_release_threads(e);
+	limits.queue_bytes = bf_engine_worker_bytes(e);
+	return open_run(input, limits, true, out, err);
+}
+
+BfStatus
 bf_stream_open_delegating(BfOperator *input, BfStreamLimits limits, BfStream **out, BfError *err)
 {
 	BF_TRY(bf_operator_start(input, err));

@@ -34,6 +34,10 @@ typedef struct BfStream BfStream;
  */
 extern BfStatus
 bf_stream_open(BfOperator *input, bool whole, BfStream **out, BfError *err) BF_MUST_CHECK;
+/* Opens a stream whose reader has threads of its own, and takes all rows. The input starts with all
+ * workers, and then leaves half of them to the reader. */
+extern BfStatus
+bf_stream_open_halved(BfOperator *input, BfStream **out, BfError *err) BF_MUST_CHECK;
 
 typedef struct BfStreamLimits
 {

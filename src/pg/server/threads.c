@@ -172,10 +172,9 @@ join(void *thread)
 }
 
 int
-bifang_workers_max(bool leaves_half)
+bifang_workers_max(void)
 {
-	const int all = bifang_threads_for(bifang_thread_rows_min);
-	const int allowed = Min(leaves_half ? (all + 1) / 2 : all, THREADS_MAX / 2);
+	const int allowed = Min(bifang_threads_for(bifang_thread_rows_min), THREADS_MAX / 2);
 	cpu_set_t cpus;
 
 	if (bifang_cores > 0)

@@ -19,9 +19,8 @@
 extern void bifang_threads_init(void);
 /* How many a backend may have at a time, for work on so many rows; 0: it does that alone. */
 extern int bifang_threads_for(double rows);
-/* How many may share a query's work, with the backend: no more than it has CPUs. `leaves_half`:
- * other work of the statement needs threads at the same time. */
-extern int bifang_workers_max(bool leaves_half);
+/* How many may share a query's work, with the backend: no more than it has CPUs. */
+extern int bifang_workers_max(void);
 /* Any thread with all signals blocked; it does not count as one of those. */
 extern bool bifang_thread_create(pthread_t *id, void *(*start)(void *arg), void *arg);
 

@@ -83,17 +83,6 @@ build_operators(State *s)
 	MemoryContextSwitchTo(old);
 }
 
-static bool
-feeds_files(const Plan *root)
-{
-	const BifangSubstitute *input =
-		IsA(root, ModifyTable) && ((const ModifyTable *) root)->operation == CMD_INSERT
-			? bifang_substitute_of(outerPlan(root))
-			: NULL;
-
-	return input != NULL && input->kind == &bifang_write_kind;
-}
-
 /* Few of its expressions ever run in the executor, so they are not compiled. */
 static void
 begin(CustomScanState *node, EState *estate, int eflags)
@@ -107,7 +96,7 @@ begin(CustomScanState *node, EState *estate, int eflags)
 		node->custom_ps = list_make1(ExecInitNode(s->node.substitute->recheck, estate, eflags));
 		return;
 	}
-	s->node.engine = bifang_engine_of(estate, feeds_files(estate->es_plannedstmt->planTree));
+	s->node.engine = bifang_engine_of(estate);
 	bifang_foreach (Plan, child, s->node.substitute->scan.custom_plans)
 		node->custom_ps =
 			lappend(node->custom_ps, ExecInitNode(child, estate, eflags & ~EXEC_FLAG_REWIND));
@@ -139,16 +128,24 @@ end_run(State *s)
 		bifang_count_nodes(s->node.engine);
 }
 
+/* The encoder of a write needs threads too. */
+static BfStatus
+open_stream(State *s, BfError *err)
+{
+	const BifangSubstitute *plan = s->node.substitute;
+
+	return plan->kind == &bifang_write_kind
+			   ? bf_stream_open_halved(s->fragment->op, &s->stream, err)
+			   : bf_stream_open(s->fragment->op, !plan->place.stops_early, &s->stream, err);
+}
+
 static void
 next_chunk(State *s)
 {
 	BfEngine *core = s->node.engine->core;
 	const BfChunk *chunk = NULL;
 	BfError err = {0};
-	BfStatus status = s->stream == NULL
-						  ? bf_stream_open(s->fragment->op, !s->node.substitute->place.stops_early,
-										   &s->stream, &err)
-						  : BF_OK;
+	BfStatus status = s->stream == NULL ? open_stream(s, &err) : BF_OK;
 
 	if (status == BF_OK)
 		status = bf_stream_next(s->stream, &chunk, &err);

@@ -43,11 +43,12 @@ tend(BfEngine *core, BfError *err)
 }
 
 static BifangEngine *
-new_engine(EState *estate, int n_workers)
+new_engine(EState *estate)
 {
 	MemoryContext cxt =
 		AllocSetContextCreate(estate->es_query_cxt, "bifang vectors", ALLOCSET_DEFAULT_SIZES);
 	BifangEngine *e = MemoryContextAllocZero(cxt, sizeof *e);
+	const int n_workers = bifang_workers_max();
 	MemoryContext old;
 
 	*e = (BifangEngine){.estate = estate, .cxt = cxt, .callback = {free_engine, e}};
@@ -67,12 +68,12 @@ new_engine(EState *estate, int n_workers)
 }
 
 BifangEngine *
-bifang_engine_of(EState *estate, bool feeds_files)
+bifang_engine_of(EState *estate)
 {
 	bifang_foreach (BifangEngine, known, engines)
 		if (known->estate == estate)
 			return known;
-	return new_engine(estate, bifang_workers_max(feeds_files));
+	return new_engine(estate);
 }
 
 void

@@ -36,9 +36,8 @@ typedef struct BifangEngine
 	MemoryContextCallback callback;
 } BifangEngine;
 
-/* Returns the engine of the execution, and makes it at the first call. `feeds_files`: the statement
- * inserts its rows into a lake table, whose encoder gets half of the session's threads. */
-extern BifangEngine *bifang_engine_of(EState *estate, bool feeds_files);
+/* Returns the engine of the execution, and makes it at the first call. */
+extern BifangEngine *bifang_engine_of(EState *estate);
 /* Raises the engine's memory budget by PostgreSQL's allowance for one node that stores rows. */
 extern void bifang_engine_allow_node(BifangEngine *e);
 /* Returns the operator that was built for the plan node, or NULL if there is none. */
