@@ -11,6 +11,7 @@
 #define CHUNK_BATCHES_MAX 256
 /* Row groups and files end between chunks, so a chunk is at most this fraction of a row group. */
 #define CHUNKS_IN_GROUP 4
+#define SHARED_ROWS_MIN (BF_BATCH_ROWS / 4)
 
 typedef struct Chunk
 {
@@ -109,7 +110,23 @@ fits(const BfEncoder *e, size_t bytes, int32_t rows)
 		   c->n < CHUNK_BATCHES_MAX;
 }
 
-/* Nested columns and very wide rows are not copied, and are encoded by the caller. */
+/* Encodes a batch that is not copied, because it has nested columns or very wide rows. Only the
+ * writer itself can end a row group within the batch, and few rows are not worth a thread. */
+static BfStatus
+encode_in_place(BfEncoder *e, const BfBatch *batch, BfError *err)
+{
+	const int32_t rows = bf_batch_n(batch);
+
+	BF_TRY(finish_chunk(e, err));
+	if (rows < SHARED_ROWS_MIN || rows > e->chunk_rows ||
+		bf_parquet_batch_bytes(batch) > e->chunk_bytes)
+		return bf_data_files_write(e->files, batch, err);
+	BF_TRY(bf_data_files_writer(e->files, &e->busy, err));
+	BF_TRY(bf_parquet_writer_share(e->busy, &batch, 1, e->n_threads + 1, err));
+	(void) bf_work_start(e->pool, e->n_threads, help, e->busy);
+	return finish_chunk(e, err);
+}
+
 BfStatus
 bf_encoder_put(BfEncoder *e, const BfBatch *batch, BfError *err)
 {
@@ -120,10 +137,7 @@ bf_encoder_put(BfEncoder *e, const BfBatch *batch, BfError *err)
 	if (!fits(e, bytes, rows))
 		BF_TRY(start_chunk(e, err));
 	if (!fits(e, bytes, rows))
-	{
-		BF_TRY(finish_chunk(e, err));
-		return bf_data_files_write(e->files, batch, err);
-	}
+		return encode_in_place(e, batch, err);
 	c = e->filling;
 	c->batches[c->n++] = bf_batch_copy(batch, 0, c->bytes + c->used);
 	c->used += bytes;

@@ -24,6 +24,7 @@ typedef struct Lane
 typedef struct Task
 {
 	int32_t column;
+	int32_t leaf; /* the first of the column */
 	size_t bytes;
 } Task;
 
@@ -55,7 +56,7 @@ make_lanes(BfParquetWriter *w, int32_t n_lanes, BfError *err)
 	if (w->share == NULL)
 	{
 		BF_NEW(w->arena, w->share, 1, err);
-		BF_NEW(w->arena, w->share->tasks, w->n_leaves, err);
+		BF_NEW(w->arena, w->share->tasks, w->schema->n_fields, err);
 		if (!bf_arena_on_cleanup(w->arena, free_lanes, w->share))
 			return bf_arena_fail(w->arena, 0, err);
 	}
@@ -80,33 +81,50 @@ compare_tasks(const void *a, const void *b)
 	return x->bytes != y->bytes ? (x->bytes < y->bytes ? 1 : -1) : x->column - y->column;
 }
 
+static size_t
+column_bytes(const BfBatch *b, int32_t column)
+{
+	size_t bytes = 0;
+
+	if (b->selected == NULL)
+		return bfi_raw_bytes(&b->cols[column], 0, b->n_rows);
+	for (int32_t row = bf_batch_next(b, 0); row >= 0; row = bf_batch_next(b, row + 1))
+		bytes += bfi_raw_bytes(&b->cols[column], row, row + 1);
+	return bytes;
+}
+
+size_t
+bf_parquet_batch_bytes(const BfBatch *batch)
+{
+	size_t bytes = 0;
+
+	for (int32_t c = 0; c < batch->n_cols; c++)
+		bytes += column_bytes(batch, c);
+	return bytes;
+}
+
 /* Returns the bytes of all values. */
 static size_t
 make_tasks(const BfParquetWriter *w, BfiShare *s)
 {
 	size_t all = 0;
+	int32_t leaf = 0;
 
 	s->text_bytes = 0;
-	for (int32_t c = 0; c < w->n_leaves; c++)
+	for (int32_t c = 0; c < w->schema->n_fields; c++)
 	{
-		size_t bytes = 0;
+		Task *task = &s->tasks[c];
 
+		*task = (Task){.column = c, .leaf = leaf};
 		for (int32_t i = 0; i < s->n_batches; i++)
-		{
-			const BfBatch *b = s->batches[i];
-
-			if (b->selected == NULL)
-				bytes += bfi_raw_bytes(&b->cols[c], 0, b->n_rows);
-			for (int32_t row = b->selected != NULL ? bf_batch_next(b, 0) : -1; row >= 0;
-				 row = bf_batch_next(b, row + 1))
-				bytes += bfi_raw_bytes(&b->cols[c], row, row + 1);
-		}
-		s->text_bytes += bytes;
-		bytes += (size_t) s->rows * (w->leaves[c].width > 0 ? w->leaves[c].width : 4);
-		s->tasks[c] = (Task){c, bytes};
-		all += bytes;
+			task->bytes += column_bytes(s->batches[i], c);
+		s->text_bytes += task->bytes;
+		for (; leaf < w->n_leaves && w->leaves[leaf].top == c; leaf++)
+			task->bytes +=
+				(size_t) s->rows * (w->leaves[leaf].width > 0 ? w->leaves[leaf].width : 4);
+		all += task->bytes;
 	}
-	bf_sort(s->tasks, (size_t) w->n_leaves, sizeof *s->tasks, compare_tasks);
+	bf_sort(s->tasks, (size_t) w->schema->n_fields, sizeof *s->tasks, compare_tasks);
 	return all;
 }
 
@@ -132,10 +150,9 @@ bf_parquet_writer_share(BfParquetWriter *w, const BfBatch *const *batches, int32
 	w->failed = true;
 	for (int32_t i = 0; i < n_batches; i++)
 	{
-		BF_NEVER(err, batches[i]->n_cols != w->n_leaves);
-		for (int32_t c = 0; c < w->n_leaves; c++)
-			BF_NEVER(err, batches[i]->cols[c].storage == BF_STORE_NESTED ||
-							  !bf_type_equal(batches[i]->cols[c].type, w->schema->fields[c].type));
+		BF_NEVER(err, batches[i]->n_cols != w->schema->n_fields);
+		for (int32_t c = 0; c < w->schema->n_fields; c++)
+			BF_NEVER(err, !bf_type_equal(batches[i]->cols[c].type, w->schema->fields[c].type));
 		rows += bf_batch_n(batches[i]);
 	}
 	BF_NEVER(err, rows == 0 || rows > w->options.row_group_rows);
@@ -151,7 +168,7 @@ bf_parquet_writer_share(BfParquetWriter *w, const BfBatch *const *batches, int32
 }
 
 static BfStatus
-write_column(BfParquetWriter *own, const BfiShare *s, int32_t column, BfError *err)
+write_column(BfParquetWriter *own, const BfiShare *s, const Task *task, BfError *err)
 {
 	uint16_t list[BF_BATCH_ROWS];
 
@@ -166,8 +183,8 @@ write_column(BfParquetWriter *own, const BfiShare *s, int32_t column, BfError *e
 			const BfiRows rows = {b->selected != NULL ? list + done : NULL, done,
 								  n - done < BFI_PIECE_ROWS ? n - done : BFI_PIECE_ROWS};
 
-			BF_TRY(bfi_shred_column(own, &own->schema->fields[column], &b->cols[column], &rows,
-									&own->columns[column], err));
+			BF_TRY(bfi_shred_column(own, &own->schema->fields[task->column], &b->cols[task->column],
+									&rows, &own->columns[task->leaf], err));
 		}
 	}
 	return BF_OK;
@@ -186,8 +203,9 @@ bf_parquet_writer_help(const BfParquetWriter *w, int32_t lane)
 	own.shred = l->shred;
 	own.expected_rows = s->expected_rows;
 	own.checks_sizes = true;
-	while (l->error.code == BF_OK && (at = atomic_fetch_add(&s->next_task, 1)) < w->n_leaves)
-		if (write_column(&own, s, s->tasks[at].column, &l->error) != BF_OK)
+	while (l->error.code == BF_OK &&
+		   (at = atomic_fetch_add(&s->next_task, 1)) < w->schema->n_fields)
+		if (write_column(&own, s, &s->tasks[at], &l->error) != BF_OK)
 			(void) bf_error_column(&l->error, w->schema->fields[s->tasks[at].column].name);
 }
 
@@ -202,7 +220,7 @@ bf_parquet_writer_gather(BfParquetWriter *w, BfError *err)
 			*err = s->lanes[i].error;
 			return err->code;
 		}
-	BF_NEVER(err, atomic_load(&s->next_task) < w->n_leaves);
+	BF_NEVER(err, atomic_load(&s->next_task) < w->schema->n_fields);
 	w->rows += s->rows;
 	w->group_rows += s->rows;
 	w->group_bytes += s->text_bytes;

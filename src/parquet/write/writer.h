@@ -104,8 +104,7 @@ extern BfStatus
 bf_parquet_writer_write(BfParquetWriter *w, const BfBatch *batch, BfError *err) BF_MUST_CHECK;
 
 /*
- * The same for several batches without nested columns or variants, with threads that take a column
- * each:
+ * The same for several batches without variants, with threads that take a column each:
  *
  *     bf_parquet_writer_share(w, batches, n, lanes, err)
  *     bf_parquet_writer_help(w, lane)     on any threads, at least one, each with its own lane
@@ -121,6 +120,9 @@ bf_parquet_writer_share(BfParquetWriter *w, const BfBatch *const *batches, int32
 						int32_t n_lanes, BfError *err) BF_MUST_CHECK;
 extern void bf_parquet_writer_help(const BfParquetWriter *w, int32_t lane);
 extern BfStatus bf_parquet_writer_gather(BfParquetWriter *w, BfError *err) BF_MUST_CHECK;
+/* Returns the bytes of the batch's texts and lists, which a row group would have to take at once.
+ */
+extern size_t bf_parquet_batch_bytes(const BfBatch *batch);
 
 extern int64_t bf_parquet_writer_rows(const BfParquetWriter *w);
 /* How long the file would be if it were closed now, about: for whoever begins another one at some

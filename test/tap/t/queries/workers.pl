@@ -92,19 +92,34 @@ is(sql(q{SELECT in_any_order('l', 'TABLE copy')}), $all, 'compaction keeps them'
 like(sql('BEGIN; EXPLAIN (ANALYZE, VERBOSE) INSERT INTO l.copy SELECT * FROM l.t; ROLLBACK'), qr/Foreign \s Scan .* Threads: \s [1-9]/sx,
 	'the scan below an INSERT has threads');
 
+sql(<<'SQL');
+CREATE TYPE pair AS (k int, words text[]);
+CREATE TABLE h.nested AS SELECT id, CASE WHEN id % 9 > 0 THEN (ARRAY[wide, k, id])[:id % 4] END AS list, ROW(k, ARRAY[word, NULL])::pair AS pair, price + 0 AS price FROM h.t;
+SET bifang.direct_load_rows = 1000;
+CREATE FOREIGN TABLE l.nested (id int, list int[], pair pair, price numeric) SERVER lake;
+INSERT INTO l.nested TABLE h.nested;
+SELECT bifang.flush('l.nested');
+DELETE FROM l.nested WHERE id % 7 = 0;
+DELETE FROM h.nested WHERE id % 7 = 0;
+SELECT bifang.flush('l.nested');
+SELECT bifang.optimize('l.nested', rewrite => 'all');
+CREATE VIEW h.copy AS TABLE h.t;
+SQL
+
 # The session compacts again and again, until it is stopped at a moment when it has threads.
-for my $stop (qw(pg_cancel_backend pg_terminate_backend))
+for my $case ([qw(pg_cancel_backend copy)], [qw(pg_terminate_backend copy)], [qw(pg_cancel_backend nested)])
 {
+	my ($stop, $table) = @$case;
 	my $run = start_script($node, q{SET application_name = compacts;
 		DO $$BEGIN LOOP BEGIN PERFORM bifang.optimize('l.copy', rewrite => 'all'); RAISE division_by_zero; EXCEPTION WHEN division_by_zero THEN END; END LOOP; END$$;
-		SELECT count(*) FROM l.copy});
+		SELECT count(*) FROM l.copy} =~ s/'l.copy'/'l.$table'/rx);
 
 	$node->poll_query_until('postgres', q{SELECT count(*) = 1 FROM pg_stat_activity WHERE application_name = 'compacts'});
 	sql(qq{SET statement_timeout = '${PostgreSQL::Test::Utils::timeout_default}s'; DO \$\$DECLARE p int = pid FROM pg_stat_activity WHERE application_name = 'compacts';
 		BEGIN LOOP EXIT WHEN count(*) > 1 FROM pg_ls_dir('/proc/' || p || '/task'); END LOOP; PERFORM $stop(p); END\$\$});
-	like(join(q{}, finish_script($run)), $stop =~ /cancel/x ? qr/\A60000 .* canceling/sx : qr/terminating \s connection \s due \s to \s admin/x, "$stop stops a compaction on threads");
+	like(join(q{}, finish_script($run)), $stop =~ /cancel/x ? qr/\A60000 .* canceling/sx : qr/terminating \s connection \s due \s to \s admin/x, "$stop stops a compaction of $table on threads");
 	$node->poll_query_until('postgres', q{SELECT count(*) = 0 FROM pg_stat_activity WHERE application_name = 'compacts'});
-	is(sql(q{SELECT in_any_order('l', 'TABLE copy')}), $all, 'and the table has its rows');
+	is(sql("SELECT in_any_order('l', 'TABLE $table') = in_any_order('h', 'TABLE $table')"), 't', 'and the table has its rows');
 }
 unlike(slurp_file($node->logfile), qr/terminated \s by \s signal/x, 'no process has crashed');
 
