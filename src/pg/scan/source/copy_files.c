@@ -50,7 +50,10 @@ bifang_copy_context(void *files)
 {
 	const BifangCopyFiles *c = files;
 
-	if (c->name != NULL && c->column != NULL)
+	if (c->name != NULL && c->last_row > c->row)
+		errcontext("file \"%s\", one of the rows " INT64_FORMAT " to " INT64_FORMAT, c->name,
+				   c->row, c->last_row);
+	else if (c->name != NULL && c->column != NULL)
 		errcontext("file \"%s\", row " INT64_FORMAT ", column %s", c->name, c->row, c->column);
 	else if (c->name != NULL && c->row > 0)
 		errcontext("file \"%s\", row " INT64_FORMAT, c->name, c->row);
@@ -175,8 +178,10 @@ bifang_copy_convert(BifangCopyFiles *c, int column, const BfBatch *batch,
 	const BifangCopyColumn *to = &c->columns[column];
 	const int level = bifang_literal_begin(BIFANG_LITERAL_STYLES);
 
-	c->row = 0;
+	c->row = rows->n > 0 ? batch->first_row + bifang_row(rows, 0) + 1 : 0;
+	c->last_row = rows->n > 0 ? batch->first_row + bifang_row(rows, rows->n - 1) + 1 : 0;
 	(void) bifang_out_convert(to->out, &batch->cols[column], rows, to->values, to->isnull);
+	c->last_row = 0;
 	c->column = NameStr(TupleDescAttr(c->desc, column)->attname);
 	for (int32 i = 0; to->cast != NULL && i < rows->n; i++)
 	{

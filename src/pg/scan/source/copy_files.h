@@ -29,7 +29,8 @@ struct BifangCopyFiles
 	BfReader *reader;
 	BifangCopyColumn *columns;
 	/* For errors. */
-	int64 row; /* from 1; 0: not known */
+	int64 row;		/* from 1; 0: not known */
+	int64 last_row; /* above `row` if only a range of rows is known */
 	const char *column;
 };
 

@@ -41,6 +41,9 @@ is(sql("COPY (SELECT 'é€' AS c) TO $file; CREATE TABLE texts (c text); SET cl
 is(sql("COPY (SELECT ARRAY['NULL', NULL] AS c) TO $file; CREATE TABLE lists (c text[]); SET array_nulls = off; COPY lists FROM $file; RESET array_nulls; TABLE lists"),
 	'{"NULL",NULL}', 'nor does array_nulls');
 
+sql("COPY (SELECT CASE i WHEN 5000 THEN 'nope' ELSE '10.0.0.1' END AS ip FROM generate_series(1, 6000) i) TO $file; CREATE TABLE addresses (ip inet)");
+like((outcome($node, "COPY addresses FROM $file"))[2], qr/nope .* rows \s 4\d{3} \s to \s 6000/sx, 'a text that its type refuses is reported with its place');
+
 # ---- rules, WHERE, views and row-level security
 
 sql("COPY (SELECT generate_series(1, 3) AS id) TO $file; CREATE TABLE other (id int)");
