@@ -20,7 +20,7 @@
 #include "pg/server/lists.h"
 #include "pg/server/version.h"
 
-#define NO_UNNEST "it is no set-returning function that vectors have"
+#define NO_UNNEST "vectors do not have this set-returning function, or not beside another"
 #define VALUES_ROWS_MAX 32
 
 typedef enum Source
