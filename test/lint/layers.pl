@@ -94,7 +94,7 @@ sub check_line
 	elsif ($layer ne 'pg')
 	{
 		my $who = $library{$name};
-		return if defined $other && $name eq 'pthread.h' && folder_of($file) eq 'src/engine/pipeline'; # its locks
+		return if defined $other && $name eq 'pthread.h' && $file =~ m{^src/engine/(pipeline/|spill/spool\.h)}; # their locks
 		return if defined $other && folder_of($file) eq 'src/rest/program'; # a program of its own, which is no part of the core
 		complain($file, $line, defined $ours ? "there is no src/$name, and only src/pg may include the server's headers" :
 			"$layer must not include <$name>") unless defined $other && $who && $layer =~ $who;

@@ -33,12 +33,10 @@ bfi_small_digit(const uint8_t *last, uint32_t n, uint32_t back)
 static inline int64_t
 bfi_without_zeros(int64_t multiple, int32_t digits)
 {
-/* A multiple of 5 times this number is its fifth, modulo 2^64. */
-#define F UINT64_C(0xCCCCCCCCCCCCCCCD)
-	/* clang-format off */
-	static const uint64_t fifths[] = {1, F, F*F, F*F*F, F*F*F*F, F*F*F*F*F, F*F*F*F*F*F, F*F*F*F*F*F*F};
-	/* clang-format on */
-#undef F
+	/* The inverses of the powers of 5, modulo 2^64. */
+	static const uint64_t fifths[] = {0x0000000000000001, 0xCCCCCCCCCCCCCCCD, 0x8F5C28F5C28F5C29,
+									  0x1CAC083126E978D5, 0xD288CE703AFB7E91, 0x5D4E8FB00BCBE61D,
+									  0x790FB65668C26139, 0xE5032477AE8D46A5};
 
 	return (int64_t) ((uint64_t) (multiple >> digits) * fifths[digits]);
 }

@@ -3,9 +3,6 @@
  */
 #include "engine/compute/parse_values.h"
 
-#include <arpa/inet.h>
-#include <sys/socket.h>
-
 #include "base/ascii.h"
 #include "base/minmax.h"
 #include "engine/compute/interval.h"
@@ -94,17 +91,63 @@ read_ipv4(Cursor *c, uint8_t *to)
 	return bad == 0;
 }
 
+/* Reads up to four hexadecimal digits as two bytes. */
+static bool
+read_group(Cursor *c, uint8_t *to)
+{
+	uint32_t value = 0;
+	int32_t n = 0;
+
+	for (; n < 4 && c->at < c->end && bf_ascii_hex(*c->at) >= 0; n++)
+		value = value << 4 | (uint32_t) bf_ascii_hex(*c->at++);
+	to[0] = (uint8_t) (value >> 8);
+	to[1] = (uint8_t) value;
+	return n > 0;
+}
+
+/* Reads groups with single colons between them, of which the last two may be an IPv4 address.
+ * Returns their bytes. */
+static int32_t
+read_groups(Cursor *c, uint8_t *to)
+{
+	int32_t n = 0;
+
+	for (Cursor next = *c; n < BF_IPV6_BYTES && (n == 0 || skip(&next, ':')); n += 2)
+	{
+		uint8_t ipv4[BF_IPV4_BYTES];
+
+		if (n + BF_IPV4_BYTES <= BF_IPV6_BYTES && read_ipv4(&next, ipv4))
+		{
+			memcpy(to + n, ipv4, sizeof ipv4);
+			*c = next;
+			return n + BF_IPV4_BYTES;
+		}
+		if (!read_group(&next, to + n))
+			break;
+		*c = next;
+	}
+	return n;
+}
+
+/* Two colons stand for one group of zeros, or for more. */
 static bool
 read_ipv6(Cursor *c, uint8_t *to)
 {
-	char text[INET6_ADDRSTRLEN];
-	size_t n = 0;
+	const uint8_t *start = c->at;
+	const int32_t n_head = read_groups(c, to);
+	uint8_t tail[BF_IPV6_BYTES];
+	int32_t n_tail;
 
-	for (; c->at < c->end && *c->at != '/'; n++)
-		if (n + 1 == sizeof text || (text[n] = (char) *c->at++) == '\0')
-			return false;
-	text[n] = '\0';
-	return inet_pton(AF_INET6, text, to) == 1;
+	if (n_head == BF_IPV6_BYTES)
+		return true;
+	if (memchr(start, '.', (size_t) (c->at - start)) != NULL || !skip(c, ':') || !skip(c, ':'))
+		return false;
+	n_tail = read_groups(c, tail);
+	if (n_head + n_tail >= BF_IPV6_BYTES)
+		return false;
+	memset(to + n_head, 0, (size_t) (BF_IPV6_BYTES - n_head));
+	memcpy(to + BF_IPV6_BYTES - n_tail, tail, (size_t) n_tail);
+	return true;
 }
 
 uint32_t

@@ -86,7 +86,7 @@ keep_values(BfiKnownTexts *k, const BfLane *values, int32_t n, BfError *err)
 
 /* The host converts the first row of each new text, so an error is that of the first bad row. */
 static BfStatus
-learn(BfiKnownTexts *k, BfScanConversion *c, BfiConvert convert, void *arg, BfError *err)
+learn(BfiKnownTexts *k, BfScanConversion *c, BfiAskHost convert, void *arg, BfError *err)
 {
 	BfFeed *all = c->feed;
 	BfFeed firsts = *all;
@@ -128,7 +128,7 @@ lane_of(const BfiKnownTexts *k, BfLaneRoom *room, int32_t n)
 }
 
 BfStatus
-bfi_known_texts_load(BfiKnownTexts *k, BfScanConversion *c, BfiConvert convert, void *arg,
+bfi_known_texts_load(BfiKnownTexts *k, BfScanConversion *c, BfiAskHost convert, void *arg,
 					 bool *loaded, BfError *err)
 {
 	const BfLane *texts = k->texts->lanes;

@@ -9,12 +9,12 @@
 #ifndef BF_ENGINE_OPERATOR_KNOWN_TEXTS_H
 #define BF_ENGINE_OPERATOR_KNOWN_TEXTS_H
 
-#include "engine/operator/scan.h"
+#include "engine/operator/scan_split.h"
 
 typedef struct BfiKnownTexts BfiKnownTexts;
 
 /* Has the host convert the rows of the feed. */
-typedef BfStatus (*BfiConvert)(void *arg, BfScanConversion *c, BfError *err);
+typedef BfStatus (*BfiAskHost)(void *arg, BfScanConversion *c, BfError *err);
 
 extern BfStatus bfi_known_texts_new(BfArena *a, const BfFeedRule *rule, BfiKnownTexts **out,
 									BfError *err) BF_MUST_CHECK;
@@ -23,7 +23,7 @@ extern BfStatus bfi_known_texts_new(BfArena *a, const BfFeedRule *rule, BfiKnown
  * Fills the lane that `c` asks for, all of whose rows count. It stays valid until the next call.
  * Clears *loaded if the host must convert all rows.
  */
-extern BfStatus bfi_known_texts_load(BfiKnownTexts *k, BfScanConversion *c, BfiConvert convert,
+extern BfStatus bfi_known_texts_load(BfiKnownTexts *k, BfScanConversion *c, BfiAskHost convert,
 									 void *arg, bool *loaded, BfError *err) BF_MUST_CHECK;
 
 #endif
