@@ -115,7 +115,8 @@ sql('SET bifang.threads = off');
 is(as_uncached('SELECT sum(f), stddev(f) FROM floats JOIN shops ON shop = k'), '1 1 1 3', 'also over a join, unless threads leave the order open');
 sql('RESET bifang.threads');
 
-# One file of ten row groups, in five sections. The NULL keeps the fourth from fulfilling any window.
+# One file of ten row groups, in five sections. The NULL keeps the fourth from fulfilling any window. Threads would end each row group a little early.
+sql('SET max_parallel_maintenance_workers = 0');
 sql(q{CREATE FOREIGN TABLE wide (t int, n int, f float8) SERVER lake; SELECT bifang.set_property('wide', 'write.parquet.row-group-limit', '100000');
 	CREATE VIEW wide_twin AS SELECT nullif(g, 700000) AS t, g % 9 AS n, 1e9::float8 / g AS f FROM generate_series(1, 1000000) g WHERE g <> 900001;
 	INSERT INTO wide SELECT * FROM wide_twin; INSERT INTO wide VALUES (900001, 1, 1); SELECT bifang.flush('wide'); SELECT bifang.optimize('wide', rewrite => 'all');
