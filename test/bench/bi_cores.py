@@ -132,7 +132,7 @@ def measure_writes(machine: Machine, database: Database, o: argparse.Namespace) 
     source = database.prepare(Schema("hits", "duckdb"))
     target = bi_data.BUILD / "cores.parquet"
     with closing(machine.session(database, str(source), o.timeout)) as ours, closing(machine.duckdb(database.files(source))) as peer:
-        ours.db.execute(f"""DROP SCHEMA IF EXISTS written CASCADE; CREATE SCHEMA written;
+        ours.db.execute("""DROP SCHEMA IF EXISTS written CASCADE; CREATE SCHEMA written;
             CREATE TABLE written.hits (LIKE hits) USING bifang""")
         load = machine.time(ours.pid, partial(ours.db.execute, f"INSERT INTO written.hits {SCAN}"))
         ours.db.execute("SELECT bifang.flush('written.hits')")

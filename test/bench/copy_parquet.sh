@@ -10,7 +10,7 @@ server=$ROOT/test/tools/server.sh
 trap '"$server" drop copy >/dev/null' EXIT
 file=$("$server" path copy)/orders.parquet
 
-"$server" psql copy -A -t -q -v ON_ERROR_STOP=1 -v file="$file" -v rows="${ROWS:-3000000}" <<'END'
+"$server" psql copy -A -t -q -v ON_ERROR_STOP=1 -v file="$file" -v rows="${ROWS:-3000000}" <<'SQL'
 CREATE EXTENSION bifang_fdw;
 CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw OPTIONS (direct_load 'true');
 CREATE TABLE shape (id bigint, ts timestamptz, customer int, status varchar(10), price numeric(12,2), weight float8, day date, token uuid, note text);
@@ -35,4 +35,4 @@ SELECT format('INSERT INTO times SELECT %L, %L, seconds(%1$L, %3$L)', kind, copi
 FROM generate_series(1, 3) run, unnest('{bifang,heap}'::text[]) kind, unnest('{f,t}'::bool[]) copies ORDER BY run \gexec
 SELECT format('%s: COPY %s s, INSERT %s s, ratio %s', kind, round(c, 2), round(i, 2), round(c / i, 2))
 FROM (SELECT kind, min(seconds) FILTER (WHERE copies) c, min(seconds) FILTER (WHERE NOT copies) i FROM times GROUP BY 1) best;
-END
+SQL

@@ -161,7 +161,7 @@ next_task(BfOperator *op, BfTaskHints demand, BfTask *task, BfError *err)
 	int64_t n = end - sort->next_head;
 
 	(void) err;
-	if (n == 0)
+	if (end == 0 || n == 0)
 		return BF_OK;
 	if (sort->ranges != NULL && demand.ordered)
 	{

@@ -42,7 +42,7 @@ advance(BfPkItem *item, BfPkSteps steps)
 	const size_t head = head_bytes(&item->key);
 	const uint64_t tail = tail_of(&item->key) + (uint64_t) steps.n * steps.key;
 
-	bf_store64be(item->key.bytes + head, tail << (64 - 8 * (item->key.len - head)));
+	bf_store64be(item->key.bytes + head, tail << (64 - 8 * (item->key.len - head)) % 64);
 	item->row += steps.n * (int64_t) steps.row;
 }
 

@@ -150,7 +150,7 @@ threads_for(const BfInput *inputs, int n)
 {
 	double rows = 0;
 
-	if (IsBackgroundWorker)
+	if (MyBackendType == B_BG_WORKER)
 		return 0;
 	for (int i = 0; i < n; i++)
 		rows += (double) inputs[i].file->record_count;

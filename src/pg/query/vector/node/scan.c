@@ -5,6 +5,9 @@
 #include "pg/query/vector/node/internal.h"
 
 #include "catalog/heap.h"
+#include "miscadmin.h"
+#include "optimizer/optimizer.h"
+#include "utils/acl.h"
 #include "utils/fmgroids.h"
 #include "utils/rel.h"
 
