@@ -5,6 +5,7 @@
 #include "pg/query/vector/node/internal.h"
 
 #include "catalog/heap.h"
+#include "catalog/pg_proc.h"
 #include "miscadmin.h"
 #include "optimizer/optimizer.h"
 #include "utils/acl.h"
