@@ -24,6 +24,7 @@ typedef struct Chunk
 
 struct BfEncoder
 {
+	const BfHost *host;
 	BfDataFiles *files;
 	size_t chunk_bytes;
 	int64_t chunk_rows;
@@ -49,6 +50,7 @@ bf_encoder_new(BfArena *a, BfDataFiles *files, const BfDataFilesWhat *what, int3
 
 	BF_NEW(a, e, 1, err);
 	BF_TRY(bf_thread_pool_new(a, &e->pool, err));
+	e->host = bf_arena_host(a);
 	e->files = files;
 	e->chunk_bytes = (size_t) smaller(CHUNK_BYTES_MAX, least / CHUNKS_IN_GROUP);
 	e->chunk_rows = smaller(CHUNK_ROWS_MAX, what->parquet->row_group_rows / CHUNKS_IN_GROUP);
@@ -110,6 +112,18 @@ fits(const BfEncoder *e, size_t bytes, int32_t rows)
 		   c->n < CHUNK_BATCHES_MAX;
 }
 
+/* The batch is the caller's, and an interrupt may free it. The host's helpers hold those back. */
+static void
+help_in_place(const BfEncoder *e)
+{
+	const BfHelpers *helpers = bf_host_helpers(e->host);
+	const int32_t n =
+		helpers != NULL ? (int32_t) smaller(e->n_threads, helpers->spare(INT32_MAX)) : 0;
+
+	if (n > 0)
+		helpers->run(e->host, n + 1, help, e->busy);
+}
+
 /* Encodes a batch that is not copied, because it has nested columns or very wide rows. Only the
  * writer itself can end a row group within the batch, and few rows are not worth a thread. */
 static BfStatus
@@ -123,7 +137,7 @@ encode_in_place(BfEncoder *e, const BfBatch *batch, BfError *err)
 		return bf_data_files_write(e->files, batch, err);
 	BF_TRY(bf_data_files_writer(e->files, &e->busy, err));
 	BF_TRY(bf_parquet_writer_share(e->busy, &batch, 1, e->n_threads + 1, err));
-	(void) bf_work_start(e->pool, e->n_threads, help, e->busy);
+	help_in_place(e);
 	return finish_chunk(e, err);
 }
 

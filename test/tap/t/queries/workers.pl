@@ -107,7 +107,7 @@ CREATE VIEW h.copy AS TABLE h.t;
 SQL
 
 # The session compacts again and again, until it is stopped at a moment when it has threads.
-for my $case ([qw(pg_cancel_backend copy)], [qw(pg_terminate_backend copy)], [qw(pg_cancel_backend nested)])
+for my $case ([qw(pg_cancel_backend copy)], [qw(pg_terminate_backend copy)], [qw(pg_cancel_backend nested)], [qw(pg_terminate_backend nested)])
 {
 	my ($stop, $table) = @$case;
 	my $run = start_script($node, q{SET application_name = compacts;
