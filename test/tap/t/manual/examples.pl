@@ -6,6 +6,7 @@ use strict;
 use warnings;
 use File::Basename qw(basename);
 use IO::Socket::INET;
+use IPC::Run;
 use PostgreSQL::Test::Cluster;
 use PostgreSQL::Test::Utils;
 use Test::More;
@@ -49,7 +50,7 @@ sub new_data_dir
 {
 	my $dir = PostgreSQL::Test::Utils::tempdir();
 
-	system_or_bail('mkdir', '-p', map { "$dir/$_" } qw(lake/sales exports kafka));
+	system_or_bail('mkdir', '-p', map { "$dir/$_" } qw(lake/sales exports files kafka));
 	copy("$fixtures/shop/orders", "$dir/lake/sales");
 	copy((glob "$fixtures/shop/orders/data/*/*.parquet")[ 0, 1 ], "$dir/exports");
 	copy("$fixtures/records/shop.base64", $dir);
@@ -95,27 +96,44 @@ sub localized
 	return $sql;
 }
 
-# The steps of a page: {line, sql, output} for an example or hidden statements, {empty} for a new database.
+# psql's command that puts a file into its place.
+sub file_written
+{
+	my ($path, $content) = @_;
+	my $source = PostgreSQL::Test::Utils::tempdir() . '/file';
+
+	append_to_file($source, $content);
+	return "\\! install -D -m 644 $source $path";
+}
+
+# The steps of a page: {line, sql, output} for an example, {empty} for a new database. A file that a page writes with tee is a
+# step of psql too. Only the manuals of releases have hidden statements.
 sub steps_of
 {
 	my ($text) = @_;
 	my @steps;
 
-	while ($text =~ /^( *)```(sql|output)\n(.*?)^ *```$|^<!-- test:\s(.*?)\s-->$/msg)
+	while ($text =~ /^( *)```(sql|output|sh)\n(.*?)^ *```$|^<!-- test:\s(.*?)\s-->$/msg)
 	{
 		my ($indent, $language, $body, $hidden) = ($1, $2 // '', $3, $4);
 		my $line = 1 + (substr($text, 0, $-[0]) =~ tr/\n//);
 
+		$body =~ s/^$indent//mg if $language;
 		if ($language eq 'output')
 		{
 			$steps[-1]{output} = $body;
 		}
 		elsif ($language eq 'sql')
 		{
-			push @steps, { line => $line, sql => $body =~ s/^$indent//mgr };
+			push @steps, { line => $line, sql => $body };
+		}
+		elsif ($language eq 'sh')
+		{
+			push @steps, { line => $line, sql => file_written($1, $2) } while $body =~ m{^sudo -u postgres tee (/data/\S+) .*?<<'EOF'\n(.*?)^EOF$}msg;
 		}
 		else
 		{
+			die "line $line hides a statement from the reader\n" if $hidden ne 'empty database' && !$ENV{MANUAL};
 			push @steps, $hidden eq 'empty database' ? { empty => 1 } : { line => $line, sql => $hidden };
 		}
 	}
@@ -144,7 +162,8 @@ sub squeezed
 	return $line =~ s/\s+//gr =~ s/-+/-/gr;
 }
 
-sub shows
+# The manuals of releases show only some lines of a result.
+sub shows_lines
 {
 	my ($printed, $expected) = @_;
 	my @wanted = map { squeezed($_) } split /\n/, $expected;
@@ -156,26 +175,40 @@ sub shows
 	return !@wanted;
 }
 
-# Runs steps in one session.
+# Three dots stand for a value that differs from run to run. They never stand for the end of a line.
+# A page shows all NOTICEs of an example or none, and never the one about this test's missing worker.
+sub shows_all
+{
+	my ($printed, $expected) = @_;
+	my @parts = map { join '\n?', map { quotemeta } split //, squeezed($_) } split /[.]{3}/, $expected, -1;
+	my $pattern = join '\n?[^\n]*?\n?', @parts;
+	my $left_out = $expected =~ /^NOTICE:/m ? 'no background worker' : '';
+
+	$printed =~ s/^NOTICE: +$left_out.*\n(?:(?:DETAIL|HINT):.*\n)*//mg;
+	return join("\n", grep { $_ ne '' } map { squeezed($_) } split /\n/, $printed) =~ /\A$pattern\z/;
+}
+
+# Runs steps in one session. An error or a WARNING is a failure, unless the page shows it.
 sub run_steps
 {
 	my ($page, @steps) = @_;
-	my $script = join '', map { localized($_->{sql}) . "\n\\echo ==done==\n\\warn ==done==\n" } @steps;
-	my ($out, $err) = ('', '');
+	my $script = join '', map { localized($_->{sql}) . "\n\\echo ==done==\n" } @steps;
+	my $out = '';
 
-	$node->psql('shop', "\\pset format aligned\n\\pset tuples_only off\n$script", stdout => \$out, stderr => \$err,
-		timeout => $PostgreSQL::Test::Utils::timeout_default, on_error_stop => 0);
-	my @printed = split /^==done==$/m, $out, -1;
-	my @messages = split /^==done==$/m, $err, -1;
+	IPC::Run::run([ 'psql', '-Xq', '-P', 'footer=off', '-d', $node->connstr('shop'), '-f', '-' ], '<', \$script, '>&', \$out,
+		IPC::Run::timeout($PostgreSQL::Test::Utils::timeout_default));
+	my @printed = split /^==done==\n/m, $out =~ s/^psql:<stdin>:\d+: //mgr =~ s{\Q$data_dir\E}{/data}gr, -1;
 
 	for my $step (@steps)
 	{
-		my ($printed, $messages) = (shift @printed, shift @messages);
+		my $printed = @printed > 1 ? shift @printed : "ERROR: the session has ended\n@printed";
 		my $name = "$page:$step->{line}";
+		my $trouble = qr/\b(?:ERROR|FATAL|WARNING|error):/;
 
-		unlike(@messages ? $messages : "ERROR: the session has ended\n$err", qr/\b(?:ERROR|FATAL|WARNING|error):/, "$name runs");
+		unlike($printed, $trouble, "$name runs") if ($step->{output} // '') !~ $trouble;
+		note("$name prints:\n$printed") if !$step->{output} && $printed =~ /\S/;
 		next if !$step->{output} || $name eq ($ENV{OUTDATED_OUTPUT} // q{});
-		ok(shows($printed // '', $step->{output}), "$name prints what the page shows") or diag $printed;
+		ok(($ENV{MANUAL} ? \&shows_lines : \&shows_all)->($printed, $step->{output}), "$name prints what the page shows") or diag $printed;
 	}
 	return;
 }
