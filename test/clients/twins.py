@@ -65,7 +65,7 @@ def blocks(language: str, heading: str, page: str = "clients.md", database: str 
     section = next(s for s in re.split(r"^## ", (DOCS / page).read_text(), flags=re.M) if s.startswith(heading))
     section = section.replace("db.example/shop", f"127.0.0.1:{PORT}/{database}").replace("db.example", "127.0.0.1").replace("=5432;", f"={PORT};")
     section = re.sub(r"(?i)(database[ =])shop\b", rf"\1{database}", section)
-    return re.findall(rf"^```{language}\n(.*?)^```$", section, re.M | re.S)
+    return re.findall(rf"^ *```{language}\n(.*?)^ *```$", section, re.M | re.S)
 
 
 def write(path: Path, text: str) -> None:
@@ -97,7 +97,7 @@ def create() -> None:
         rows("postgres", f"CREATE DATABASE {database}")
         subprocess.run(["psql", "-Xq", "-o", os.devnull, "-v", "ON_ERROR_STOP=1", "-v", f"lake={database == LAKE}", "-f", HERE / "twins.sql", database],
                        check=True)
-    sql(blocks("sql", "# Clients")[0] + blocks("sql", "# BI tools", "bi-tools.md")[0])
+    sql(blocks("sql", "# Clients")[0] + blocks("sql", "Connect a BI tool", "bi-tools.md")[0])
     rows(HEAP, f"""ALTER ROLE loader IN DATABASE {HEAP} SET default_table_access_method = heap;
         GRANT CREATE ON SCHEMA public TO loader; GRANT SELECT ON events TO loader; GRANT SELECT ON ALL TABLES IN SCHEMA public TO bi""")
     sql(f"GRANT CREATE ON DATABASE {LAKE}, {HEAP} TO loader")

@@ -1,4 +1,4 @@
-# The disaster drill of docs/backup-and-recovery.md, word for word: a new cluster, and of the old one nothing but warehouse and live_dir.
+# The disaster drill of docs/backup-and-recovery.md, with a live_dir: a new cluster, and of the old one nothing but warehouse and live_dir.
 # Each table is at another point of its life. Then DROP EXTENSION, which must lose nothing at all.
 use strict;
 use warnings;
@@ -7,7 +7,9 @@ use Test::More;
 use Lake;
 
 my $dir = PostgreSQL::Test::Utils::tempdir();
-my ($drill) = slurp_file("$ENV{TESTDIR}/docs/backup-and-recovery.md") =~ /\n## Disaster recovery.*?```sql\n(.*?)```/s or die 'no drill';
+my ($section) = slurp_file("$ENV{TESTDIR}/docs/backup-and-recovery.md") =~ /\n## Disaster recovery(.*?)\n## /s or die 'no drill';
+my $drill = join '', $section =~ /```pgsql\n(.*?)^ *```/msg;
+$drill =~ s{file_mode '0660'}{live_dir '/data/live'} or die 'the drill creates another server';
 $drill =~ s{/data/}{$dir/}g;
 
 # Steps of each table: a number of rows, a function of the table, or a statement. Rows with a negative i will be gone.
