@@ -33,7 +33,7 @@ $node->init;
 allow_mirrors($node);
 $node->append_conf('postgresql.conf', "shared_preload_libraries = bifang_fdw\nbifang.worker = off");
 $node->start;
-peer(map { "create $_ 1" } qw(clicks order_states orders payments shipments vehicles));
+peer(map { "create $_ 1" } qw(clicks order_states orders payments shipments subscribers vehicles));
 
 my $catalog = RestCatalog->new(PostgreSQL::Test::Utils::tempdir());
 
@@ -78,7 +78,7 @@ sub localized
 	$sql =~ s{/var/lib/kafka}{$data_dir/kafka}g;
 	$sql =~ s{/var/lib/rocketmq/store}{$fixtures/rocketmq/plain}g;
 	$sql =~ s{/mnt/offload}{$fixtures/pulsar/real/files}g;
-	$sql =~ s{kafka\.example:\d+}{$brokers}g;
+	$sql =~ s{kafka\.example:\d+|localhost:9092}{$brokers}g;
 	$sql =~ s{'db\.example'}{'$host', catalog_port '$port'}g;
 	$sql =~ s{'app\.example'}{'$host', port '$port'}gx;
 	$sql =~ s{(?:registry|proxy|hms\d)\.example(?::\d+)?}{127.0.0.1:$registry_port}g;
@@ -145,6 +145,7 @@ sub reset_cluster
 {
 	$node->safe_psql('postgres', <<~'SQL');
 		DROP DATABASE IF EXISTS shop WITH (FORCE);
+		DROP DATABASE IF EXISTS app WITH (FORCE);
 		SELECT format('DROP ROLE %I', rolname) FROM pg_roles WHERE rolname !~ '^(pg_|postgres$|catalog_reader$)' \gexec
 		ALTER SYSTEM RESET ALL;
 		SELECT pg_reload_conf();
