@@ -555,6 +555,15 @@ COMMENT ON COLUMN bifang.feeds.held_partitions IS 'The partitions that wait befo
 COMMENT ON COLUMN bifang.feeds.verified_at IS 'When the worker last compared the table with the topic, if it found no difference; see the option verify_interval.';
 GRANT SELECT ON bifang.feeds TO PUBLIC;
 
+-- The manifest -----------------------------------------------------------------------------------
+
+CREATE FUNCTION bifang.resolved_manifest("table" regclass, OUT form text, OUT file text,
+	OUT ledger_id bigint, OUT ranges text, OUT rows bigint, OUT read_from text, OUT path text)
+	RETURNS SETOF record
+	LANGUAGE C STABLE STRICT AS 'MODULE_PATHNAME', 'bifang_resolved_manifest';
+COMMENT ON FUNCTION bifang.resolved_manifest(regclass) IS
+	'Lists the manifest of a table, and the place that a query reads each part from: data file, offload file, direct load, live segments or live tail.';
+
 -- Dumps and restores; this follows all tables that are dumped -------------------------------------
 
 CREATE OR REPLACE TRIGGER guard_restore BEFORE INSERT ON bifang.archived_snapshot FOR EACH STATEMENT EXECUTE FUNCTION bifang.guard_restore();

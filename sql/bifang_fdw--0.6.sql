@@ -1554,6 +1554,13 @@ CREATE FUNCTION bifang.manifest("table" regclass, OUT form text, OUT file text,
 COMMENT ON FUNCTION bifang.manifest(regclass) IS
 	'Lists the Parquet files, logical files and live ranges of a table, with their rows and sizes.';
 
+CREATE FUNCTION bifang.resolved_manifest("table" regclass, OUT form text, OUT file text,
+	OUT ledger_id bigint, OUT ranges text, OUT rows bigint, OUT read_from text, OUT path text)
+	RETURNS SETOF record
+	LANGUAGE C STABLE STRICT AS 'MODULE_PATHNAME', 'bifang_resolved_manifest';
+COMMENT ON FUNCTION bifang.resolved_manifest(regclass) IS
+	'Lists the manifest of a table, and the place that a query reads each part from: data file, offload file, direct load, live segments or live tail.';
+
 CREATE FUNCTION bifang.snapshots("table" regclass, OUT snapshot_id bigint, OUT parent_id bigint,
 	OUT sequence_number bigint, OUT committed_at timestamptz, OUT operation text, OUT refs text,
 	OUT summary jsonb) RETURNS SETOF record

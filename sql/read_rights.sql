@@ -52,6 +52,7 @@ INSERT INTO calls VALUES
 	('log_segment(text)', $$'/etc'$$, '42501'),
 	('manifest(regclass)', $$'rights.t'$$, '42501'),
 	('manifests(regclass)', $$'rights.t'$$, '42501'),
+	('resolved_manifest(regclass)', $$'rights.t'$$, '42501'),
 	('offload(regclass)', $$'rights.t'$$, '42501'),
 	('optimize(regclass,bigint,text)', $$'rights.t'$$, '42501'),
 	('offload_file(text)', $$'/etc/passwd'$$, '42501'),

@@ -67,6 +67,60 @@ bf_shown_tier_of_ledger(BfArena *a, const BfShownTiers *t, int64_t id, int64_t e
 	return BF_OK;
 }
 
+/* The columns of bifang.manifest() that bifang.resolved_manifest() repeats. */
+enum
+{
+	LISTED_FORM,
+	LISTED_FILE,
+	LISTED_LEDGER,
+	LISTED_RANGES,
+	LISTED_ROWS
+};
+
+static BfShownRow
+resolved_entries(const BfShownRow *listed, BfRangeSet entries, const char *place, const char *path)
+{
+	const BfShownValue *v = listed->values;
+	BfShownRow row = ROW(v[LISTED_FORM], v[LISTED_FILE], v[LISTED_LEDGER], RANGES,
+						 COUNT(bf_rangeset_count(&entries)), TEXT(place), PATH(path));
+
+	row.ranges = entries;
+	row.n = entries.n > 0 ? row.n : 0;
+	return row;
+}
+
+BfStatus
+bf_shown_resolved(BfArena *a, const BfShownRow *listed, const BfLedgerRow *ledger, bool is_load,
+				  BfShownRow *in_files, BfShownRow *in_tail, BfError *err)
+{
+	const BfShownValue *v = listed->values;
+	BfRangeSet settled;
+	BfRangeSet tail;
+
+	in_files->n = in_tail->n = 0;
+	if (listed->n == 0)
+		return BF_OK;
+	if (v[LISTED_RANGES].kind != BF_SHOWN_RANGES)
+		*in_files = ROW(v[LISTED_FORM], v[LISTED_FILE], NOTHING, NOTHING, v[LISTED_ROWS],
+						TEXT("data file"), v[LISTED_FILE]);
+	else if (ledger == NULL || ledger->state == BF_LEDGER_STATE_TRIMMED)
+		*in_files = resolved_entries(listed, listed->ranges, NULL, NULL);
+	else if (ledger->state == BF_LEDGER_STATE_OFFLOADED)
+		*in_files = resolved_entries(
+			listed, listed->ranges, is_load ? "direct load" : "offload file", ledger->offload_path);
+	else
+	{
+		BfRange behind_files = {ledger->files_entry, BF_ENTRY_MAX};
+
+		BF_TRY(
+			bf_rangeset_intersect(a, &listed->ranges, &(BfRangeSet){1, &behind_files}, &tail, err));
+		BF_TRY(bf_rangeset_subtract(a, &listed->ranges, &tail, &settled, err));
+		*in_files = resolved_entries(listed, settled, "live segments", ledger->live_dir);
+		*in_tail = resolved_entries(listed, tail, "live tail", NULL);
+	}
+	return BF_OK;
+}
+
 BfStatus
 bf_shown_file(BfArena *a, const BfIceMetadata *m, const BfIceDataFile *f, BfHiddenFields hidden,
 			  BfShownRow *out, BfError *err)

@@ -9,6 +9,7 @@
 
 #include "lake/inspect/contents.h"
 #include "log/kafka/segment.h"
+#include "log/ledger/row.h"
 #include "log/offload/offload.h"
 #include "parquet/parquet.h"
 
@@ -62,6 +63,15 @@ extern BfStatus bf_shown_tier_of_file(BfArena *a, const BfShownTiers *t, const B
 extern BfStatus
 bf_shown_tier_of_ledger(BfArena *a, const BfShownTiers *t, int64_t id, int64_t end_entry,
 						const char *path, BfShownRow *out, BfError *err) BF_MUST_CHECK;
+/*
+ * Builds the rows of bifang.resolved_manifest() for a row of bifang.manifest(), which may be empty.
+ * A range whose entries are partly in segments and partly in the tail gives both rows. `ledger` is
+ * the one that the row names, or NULL if it names none or this database does not have it. `is_load`
+ * says that the ledger is a direct load.
+ */
+extern BfStatus
+bf_shown_resolved(BfArena *a, const BfShownRow *listed, const BfLedgerRow *ledger, bool is_load,
+				  BfShownRow *in_files, BfShownRow *in_tail, BfError *err) BF_MUST_CHECK;
 /* Builds a result row of bifang.files(). */
 extern BfStatus bf_shown_file(BfArena *a, const BfIceMetadata *m, const BfIceDataFile *f,
 							  BfHiddenFields hidden, BfShownRow *out, BfError *err) BF_MUST_CHECK;

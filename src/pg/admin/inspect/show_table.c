@@ -1,7 +1,8 @@
 /*
  * pg/admin/inspect/show_table.c: SQL functions that show what a lake table is made of.
  *
- *   bifang.manifest(regclass)   Parquet files, logical ranges and live ranges of a table, now
+ *   bifang.manifest(regclass)   Parquet files, logical ranges and live ranges of a table, now;
+ *                               resolved_manifest adds the place that each is read from
  *   bifang.files(regclass)      data files at the point in time that the table is read at; with
  *                               manifests and partitions
  */
@@ -10,6 +11,7 @@
 #include "miscadmin.h"
 #include "utils/snapmgr.h"
 
+#include "lake/write/file_names.h"
 #include "pg/admin/inspect/internal.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/catalog.h"
@@ -44,8 +46,41 @@ all_files(const BfIceTable *t, const BfIcePoint *at)
 	return BIFANG_RESULT(BfIcePlan *, bf_inspect_files, a, t, scan);
 }
 
+static int
+compare_id_with_ledger(const void *id, const void *cell)
+{
+	const BifangLedger *l = lfirst((const ListCell *) cell);
+
+	return (*(const int64 *) id > l->id) - (*(const int64 *) id < l->id);
+}
+
+/* The ledger of a logical file, among ledgers in the order of their ids; or NULL. */
+static const BifangLedger *
+ledger_of(const BfIceDataFile *f, const List *ledgers)
+{
+	const ListCell *found;
+
+	if (!f->logical || ledgers == NIL)
+		return NULL;
+	found = bsearch(&f->log.ledger_id, list_head(ledgers), (size_t) list_length(ledgers),
+					sizeof *found, compare_id_with_ledger);
+	return found == NULL ? NULL : lfirst(found);
+}
+
 static void
-show_manifest(BifangShow *r, const BifangOptions *o)
+put_resolved(BifangShow *r, BfArena *a, const BfShownRow *listed, const BifangLedger *ledger)
+{
+	bool is_load = ledger != NULL && bf_ledger_is_load(ledger);
+	BfShownRow in_files;
+	BfShownRow in_tail;
+
+	BIFANG_CALL(bf_shown_resolved, a, listed, ledger, is_load, &in_files, &in_tail);
+	bifang_show_row(r, in_files);
+	bifang_show_row(r, in_tail);
+}
+
+static void
+put_manifest(BifangShow *r, const BifangOptions *o, bool resolve)
 {
 	Snapshot snapshot = GetActiveSnapshot();
 	BifangPoint point;
@@ -70,7 +105,10 @@ show_manifest(BifangShow *r, const BifangOptions *o)
 		CHECK_FOR_INTERRUPTS();
 		bf_arena_rewind(a, mark);
 		BIFANG_CALL(bf_shown_tier_of_file, a, &tiers, &tiers.plan->files[i], &row);
-		bifang_show_row(r, row);
+		if (resolve)
+			put_resolved(r, a, &row, ledger_of(&tiers.plan->files[i], ledgers));
+		else
+			bifang_show_row(r, row);
 	}
 	bifang_foreach (const BifangLedger, l, ledgers)
 	{
@@ -79,9 +117,18 @@ show_manifest(BifangShow *r, const BifangOptions *o)
 		CHECK_FOR_INTERRUPTS();
 		bf_arena_rewind(a, mark);
 		BIFANG_CALL(bf_shown_tier_of_ledger, a, &tiers, l->id, l->end_entry, path, &row);
-		bifang_show_row(r, row);
+		if (resolve)
+			put_resolved(r, a, &row, l);
+		else
+			bifang_show_row(r, row);
 	}
 	bifang_arena_free(a);
+}
+
+static void
+show_manifest(BifangShow *r, const BifangOptions *o)
+{
+	put_manifest(r, o, false);
 }
 
 PG_FUNCTION_INFO_V1(bifang_manifest);
@@ -90,6 +137,20 @@ Datum
 bifang_manifest(PG_FUNCTION_ARGS)
 {
 	return bifang_inspect_each(fcinfo, show_manifest);
+}
+
+static void
+show_resolved_manifest(BifangShow *r, const BifangOptions *o)
+{
+	put_manifest(r, o, true);
+}
+
+PG_FUNCTION_INFO_V1(bifang_resolved_manifest);
+
+Datum
+bifang_resolved_manifest(PG_FUNCTION_ARGS)
+{
+	return bifang_inspect_each(fcinfo, show_resolved_manifest);
 }
 
 /* The partition columns whose values the caller may not read. */
