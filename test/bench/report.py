@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes what make bench has measured into the tables of a page of the manual, and draws the page's chart from its table of scans.
+"""Writes what make bench has measured into the tables of a page of the manual, and draws the page's chart from its table of workloads.
 
     report.py DIRECTORY PAGE [NAME ...]
 
@@ -23,8 +23,9 @@ TABLES = {
     "copy_in": ("copy_in", 0, ["Rows", "Heap", "`wal`", "`files`"]),
     "log_compression": ("log_compression", 0, ["Heap", "Log", "Log with zstd"]),
 }
-CHART_QUERIES = {"Q1": "TPC-H Q1", "Q6": "TPC-H Q6", "count(DISTINCT)": "count(DISTINCT)", "events: by kind": "Events by kind"}
-CHART_ENGINES = {"heap": ("Heap table", "#9aa4af"), "DuckDB": ("DuckDB", "#e0a010"), "bifang": ("bifang_fdw", "#1f6fd0")}
+# The workloads of the table "bi" that run on files of DuckDB, and the chart's words for them.
+CHART_WORKLOADS = {"tpch": "TPC-H", "tpcds": "TPC-DS", "web": "Web analytics", "star": "Star schema", "star-heap": "Star, heap dimensions",
+                   "shop": "Joins of many tables", "analyst": "Analysts' queries", "series": "Time series", "dashboard": "Dashboard", "scans": "Scans"}
 
 
 def tables_in(text):
@@ -69,26 +70,27 @@ def fill(text, directory, names):
 
 def chart(text):
     """It has its own background, so that it reads the same on light and dark pages."""
-    head, *rows = tables_in(text.split("<!-- measured scans -->")[1])[0]
-    if not set(CHART_ENGINES) <= set(head) or not set(CHART_QUERIES) <= {row[0] for row in rows}:
-        sys.exit("the chart needs a whole run of test/bench/scans.sh")
-    times = {row[0]: [float(row[head.index(engine)]) for engine in CHART_ENGINES] for row in rows}
-    groups = {f"Mean of {len(times)} queries": [statistics.geometric_mean(column) for column in zip(*times.values())]}
-    groups |= {label: times[query] for query, label in CHART_QUERIES.items()}
-    parts = ['<text x="16" y="28" font-size="16" font-weight="bold">Scans of one table with 5 to 6 million rows (shorter is better)</text>']
-    for i, (label, colour) in enumerate(CHART_ENGINES.values()):
-        parts.append(f'<path d="M{160 + 120 * i} 50h14" stroke="{colour}"/><text x="{180 + 120 * i}" y="55">{label}</text>')
-    y = 68
-    for label, group in groups.items():
-        parts.append(f'<text x="16" y="{y + 37}">{label}</text>')
-        for ms, (_, colour) in zip(group, CHART_ENGINES.values()):
-            y += 16
-            width = max(1, round(420 * ms / max(group)))
-            parts.append(f'<path d="M160 {y}h{width}" stroke="{colour}"/><text x="{166 + width}" y="{y + 5}">{ms:,.0f} ms</text>')
-        y += 12
-    parts.append(f'<text x="16" y="{y + 22}" font-size="12">Each group has its own scale. The mean is geometric. The code was tuned on these queries.</text>')
-    return (f'<svg xmlns="http://www.w3.org/2000/svg" width="660" height="{y + 36}" viewBox="0 0 660 {y + 36}" font-family="sans-serif" '
-            'font-size="13" fill="#1f2328" stroke-width="14">\n<rect width="100%" height="100%" rx="8" fill="#fff"/>\n' + "\n".join(parts) + "\n</svg>\n")
+    _, *rows = tables_in(text.split("<!-- measured bi -->")[1])[0]
+    measured = {row[0]: row[1:] for row in rows}
+    if not set(CHART_WORKLOADS) <= set(measured):
+        sys.exit("the chart needs a whole run of make bench-bi")
+    left, peer_width = 180, 300
+    parts = ['<text x="16" y="28" font-size="16" font-weight="bold">Time of bifang_fdw on whole workloads, relative to a peer (shorter is better)</text>',
+             f'<g font-weight="bold"><text x="{left}" y="56">Mean; the peer takes 1</text><text x="500" y="56">Worst query</text>'
+             '<text x="610" y="56">Peer</text></g>']
+    y = 52
+    for workload, label in CHART_WORKLOADS.items():
+        peers, figures = measured[workload]
+        mean, worst = figures.split(", ")
+        width = round(peer_width * float(mean))
+        y += 24
+        parts.append(f'<text x="16" y="{y + 5}">{label}</text><path d="M{left} {y}h{peer_width}" stroke="#dde1e6"/>'
+                     f'<path d="M{left} {y}h{width}" stroke="#1f6fd0"/><text x="{left + width - 5}" y="{y + 5}" text-anchor="end" fill="#fff">{mean}</text>'
+                     f'<text x="500" y="{y + 5}">{worst}</text><text x="610" y="{y + 5}">{peers.replace("chdb", "ClickHouse")}</text>')
+    parts.append(f'<text x="16" y="{y + 34}" font-size="12">Same Parquet files, two cores, geometric means. Of two peers, the faster counts. '
+                 'The code was tuned on these queries.</text>')
+    return (f'<svg xmlns="http://www.w3.org/2000/svg" width="760" height="{y + 48}" viewBox="0 0 760 {y + 48}" font-family="sans-serif" '
+            'font-size="13" fill="#1f2328" stroke-width="17">\n<rect width="100%" height="100%" rx="8" fill="#fff"/>\n' + "\n".join(parts) + "\n</svg>\n")
 
 
 def main():
