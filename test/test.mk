@@ -99,7 +99,7 @@ package-check: ## Do META.json, changelogs and files agree?
 # --- The demo -----------------------------------------------------------------------------------
 .PHONY: demo
 DEMO_JOBS = $(or $(JOBS),$(shell nproc))
-demo: ## Five screens on a private server: load, aggregate, upsert, dashboard, another engine (KEEP=1 ROWS=5000000)
+demo: ## Six screens on a private server: load, aggregate, upsert, manifest, dashboard, another engine (KEEP=1 ROWS=5000000)
 	@JOBS=$(DEMO_JOBS) PG_CONFIG="$(PG_CONFIG)" PG_MAJOR="$(PG_MAJOR)" test/tools/demo/announce.sh
 	@$(DEPS) build
 	@$(MAKE) --no-print-directory stage JOBS=$(DEMO_JOBS)

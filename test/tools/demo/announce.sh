@@ -19,6 +19,6 @@ if [ -e "build${PG:+/$PG}${CHECKED:+/checked}/pg/bifang_fdw.so" ]; then
 else
 	echo "2. Build the extension. That takes about $(((core_minutes + jobs - 1) / jobs)) min on $jobs cores, the first time only."
 fi
-echo "3. Show five screens, in about a minute."
+echo "3. Show six screens, in about a minute."
 echo
 [ ! -t 0 ] || [ ! -t 1 ] || read -rp "Press Enter to begin, or Ctrl-C to stop. "

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# make demo: five screens on a private PostgreSQL, with times and sizes that are measured as it goes. It fails if an answer is wrong.
+# make demo: six screens on a private PostgreSQL, with times and sizes that are measured as it goes. It fails if an answer is wrong.
 #   ROWS=5000000    the size of the table
 #   KEEP=1          leaves the server running, with bifang_rest in front of it
 #   PYTHON=PATH     an interpreter with DuckDB or PyIceberg; the default is that of build/engine, else python3
@@ -20,7 +20,7 @@ fail() {
 
 screen() {
 	[ "$1" = 1 ] || [ ! -t 0 ] || [ ! -t 1 ] || read -rp $'\nPress Enter for the next screen. '
-	printf '\n%s=== %s of 5: %s ===%s\n' "$bold" "$1" "$2" "$plain"
+	printf '\n%s=== %s of 6: %s ===%s\n' "$bold" "$1" "$2" "$plain"
 }
 
 conclude() {
@@ -41,11 +41,11 @@ run() {
 	done
 }
 
-# The same, for a statement that the user sees.
+# The same, for a statement that the user sees. A second argument is a pattern for the lines of the answer to print.
 show() {
 	printf '\n%s%s%s\n' "$faint" "$1" "$plain"
 	run "$1"
-	[ -z "$answer" ] || echo "$answer"
+	[ -z "$answer" ] || grep -E "${2:-}" <<<"$answer"
 }
 
 # Sets `answer` to the bare value of a query without a semicolon.
@@ -131,10 +131,34 @@ change() {
 	echo "Small writes go to a log. A background worker writes them as Parquet later."
 }
 
+# docs/reading.md has the same table. Its live segment needs more than 1,024 batches, or the index has no cold section.
+manifest() {
+	local lookup="FROM journeys WHERE id IN (500, 1500, 10000, 299000)"
+	screen 4 "One manifest merges Parquet, offload files and the live log"
+	show "CREATE FOREIGN TABLE journeys (id bigint, note text, tier text OPTIONS (meta 'tier'))
+    SERVER lake OPTIONS (managed 'true', worker 'off', log_storage 'files', key_column 'id');"
+	echo "Inserting 300,000 rows, with a flush, a commit and an offload in between ..."
+	run "CREATE PROCEDURE add_journeys(low int, high int) LANGUAGE sql
+			AS 'INSERT INTO journeys SELECT i, md5(i::text) FROM generate_series(low, high) i';
+		CALL add_journeys(1, 1000); SELECT bifang.flush('journeys');
+		CALL add_journeys(1001, 2000); SELECT bifang.commit('journeys'), bifang.roll('journeys'), bifang.offload('journeys');
+		CALL add_journeys(2001, 3000); SELECT bifang.commit('journeys');
+		DO 'BEGIN FOR n IN 3001 .. 300000 BY 200 LOOP CALL add_journeys(n, n + 199); END LOOP; END';"
+	show "SELECT form, ranges, rows, read_from FROM bifang.resolved_manifest('journeys');"
+	[[ $answer == *'data file'*'offload file'*'live segments'* ]] || fail "the manifest lacks a tier"
+	conclude "A logical file names rows of the log. It resolves to an offload file or to live segments."
+	show "EXPLAIN (ANALYZE) SELECT id, note $lookup;" ' (Parquet Files|Offloaded Ledgers|Live Ledgers|Log Read):'
+	[[ $answer == *'warm=1 cold=1'* ]] || fail "the plan lacks a search"
+	value "SELECT string_agg(tier, ' ' ORDER BY id) $lookup"
+	[ "$answer" = 'parquet offload live live' ] || fail "the rows come from: $answer"
+	conclude "One scan read all three tiers. These are its lines of the plan, which docs/reading.md explains."
+	conclude "In the segment's index, id 299000 took a warm search, and the older id 10000 a cold one."
+}
+
 dashboard() {
 	local first before times query="SELECT date_trunc('month', ordered_at)::date AS month, count(*), sum(amount) AS revenue
 FROM orders WHERE status <> 'returned' GROUP BY 1 ORDER BY 1;"
-	screen 4 "A dashboard query gets fast on its third run"
+	screen 5 "A dashboard query gets fast on its third run"
 	show "$query"
 	first=$ms before=$answer
 	run "$query"
@@ -163,31 +187,69 @@ start_catalog() {
 	url=$(sed -n 's/^listening on //p' "$log")
 }
 
-share() {
-	local engine printed count newest status
-	screen 5 "Another engine reads the newest row"
-	if ! command -v bifang_rest >/dev/null; then
-		echo "The REST catalog is not built. Install the headers of libmicrohttpd and GnuTLS, and run make demo again."
-		return
+# Sets `answer` to the body that the catalog returns for a path. A fresh machine has neither curl nor Python.
+ask_catalog() {
+	local catalog
+	printf '\n%sGET %s%s\n' "$faint" "$url$1" "$plain"
+	exec {catalog}<>"/dev/tcp/127.0.0.1/${url##*:}"
+	printf 'GET %s HTTP/1.0\r\nAuthorization: Basic %s\r\n\r\n' "$1" "$(printf %s "engine:$password" | base64)" >&"$catalog"
+	answer=$(sed '1,/^\r$/d' <&"$catalog")
+	exec {catalog}>&-
+}
+
+# Takes an engine's steps: it gets the table's metadata file, and reads only the snapshot that this file names.
+read_as_engine() {
+	local metadata snapshot
+	if [ -n "${url:-}" ]; then
+		ask_catalog /v1/lake/namespaces/public/tables/orders
+		value "SELECT j->>'metadata-location', j->'metadata'->'current-snapshot-id' FROM CAST(\$body\$$answer\$body\$ AS jsonb) j"
+	else
+		run "SELECT bifang.flush('orders');"
+		value "SELECT metadata_location, snapshot_id FROM bifang.tables, bifang.refs('orders') WHERE table_name = 'orders' AND name = 'main'"
 	fi
-	password=$(od -An -N12 -tx1 /dev/urandom | tr -d ' \n')
-	printf 'local all engine scram-sha-256\nlocal all all trust\n' >"$(test/tools/server.sh data "$name")/pg_hba.conf"
-	run "CREATE ROLE engine LOGIN PASSWORD '$password'; GRANT SELECT ON orders TO engine; SELECT pg_reload_conf();"
-	{ [ "${KEEP:-0}" = 1 ] && start_catalog 8181; } || start_catalog 0 || fail "$(cat "$directory/bifang_rest.log")"
-	echo "bifang_rest serves the database as an Iceberg REST catalog, at $url."
-	engine=$(! command -v "$python" >/dev/null || "$python" test/tools/demo/engine.py)
-	if [ -z "$engine" ]; then
-		echo "Neither DuckDB with its Iceberg extension nor PyIceberg is installed for $python. To see this screen:"
-		echo "    sudo apt-get install python3-venv"
-		echo "    python3 -m venv build/engine && build/engine/bin/pip install 'pyiceberg[pyarrow]' && make demo"
-		return
-	fi
-	show "INSERT INTO orders VALUES ($((rows + 3)), now(), 9, 'IN', 'newest', 5);"
+	IFS='|' read -r metadata snapshot <<<"$answer"
+	printf '  metadata-location: %s\n  current-snapshot-id: %s\n' "$metadata" "$snapshot"
+	run "\\set metadata '$metadata'"
+	show "CREATE FOREIGN TABLE snapshot (id bigint, status text, tier text OPTIONS (meta 'tier')) SERVER lake
+    OPTIONS (as_of_snapshot '$snapshot', location :'metadata');"
+	show "SELECT count(*), max(id), max(status) FILTER (WHERE id = $((rows + 3))) AS status, tier FROM snapshot GROUP BY tier;"
+	[[ ${answer// /} == *$'\n'"$((rows + 3))|$((rows + 3))|newest|parquet" ]] || fail "the snapshot lacks a row"
+	conclude "The snapshot's Parquet files have all $((rows + 3)) rows, with the order that was just inserted."
+}
+
+read_with() {
+	local printed count newest status
 	printed=$(PASSWORD=$password "$python" test/tools/demo/engine.py "$url")
-	printf '\nIn %s:\n%s%s%s\n' "$engine" "$faint" "${printed%$'\n'*}" "$plain"
+	printf '\nIn %s:\n%s%s%s\n' "$1" "$faint" "${printed%$'\n'*}" "$plain"
 	read -r count newest status ms <<<"${printed##*$'\n'}"
-	[ "$count $newest $status" = "$((rows + 3)) $((rows + 3)) newest" ] || fail "$engine has $count rows, and the last is $newest, $status"
-	conclude "In $(duration "$ms"), $engine has read $count rows from the Parquet files, with order $newest, '$status'."
+	[ "$count $newest $status" = "$((rows + 3)) $((rows + 3)) newest" ] || fail "$1 has $count rows, and the last is $newest, $status"
+	conclude "In $(duration "$ms"), $1 has read $count rows from the Parquet files, with order $newest, '$status'."
+}
+
+share() {
+	local engine=''
+	screen 6 "Other engines get the newest row"
+	if command -v bifang_rest >/dev/null; then
+		password=$(od -An -N12 -tx1 /dev/urandom | tr -d ' \n')
+		printf 'local all engine scram-sha-256\nlocal all all trust\n' >"$(test/tools/server.sh data "$name")/pg_hba.conf"
+		run "CREATE ROLE engine LOGIN PASSWORD '$password'; GRANT SELECT ON orders TO engine; SELECT pg_reload_conf();"
+		{ [ "${KEEP:-0}" = 1 ] && start_catalog 8181; } || start_catalog 0 || fail "$(cat "$directory/bifang_rest.log")"
+		echo "bifang_rest serves the database as an Iceberg REST catalog, at $url."
+		engine=$(! command -v "$python" >/dev/null || "$python" test/tools/demo/engine.py)
+	else
+		echo "The REST catalog is not built, because the headers of libmicrohttpd or GnuTLS are missing."
+	fi
+	[ -n "$engine" ] || echo "The demo takes the steps of an engine itself: it finds the current snapshot, and reads its files."
+	show "INSERT INTO orders VALUES ($((rows + 3)), now(), 9, 'IN', 'newest', 5);"
+	if [ -n "$engine" ]; then
+		read_with "$engine"
+		return
+	fi
+	read_as_engine
+	[ -n "${url:-}" ] || return 0
+	printf '\nTo see a real engine here, install PyIceberg:\n'
+	echo "    sudo apt-get install python3-venv"
+	echo "    python3 -m venv build/engine && build/engine/bin/pip install 'pyiceberg[pyarrow]' && make demo"
 }
 
 [[ $rows =~ ^[1-9][0-9]{5,8}$ ]] || fail "ROWS must be a number from 100000 to 999999999"
@@ -195,6 +257,7 @@ start_server
 load
 compare
 change
+manifest
 dashboard
 share
 printf '\nNext: docs/getting-started.md. To try your own queries on this table: make demo KEEP=1\n'
