@@ -1,6 +1,7 @@
 #!/bin/bash
 # Upgrades from real releases: each is built from its commit, stores data, and today's code opens it.
 #   test/upgrade.sh [VERSION ...]     all of test/upgrade/releases by default; "newest" is the last of them
+#   PARTS="programs tap_files"        runs only those files of test/upgrade
 # Ends with `N passed, N failed, N skipped`. It needs the git history, and skips a release whose commit is missing.
 # shellcheck source=test/lib.sh
 . "$(dirname "$0")/lib.sh"
@@ -65,8 +66,11 @@ if [ ${#built[@]} -gt 0 ]; then
 	cp -r sql expected "$releases/today/"
 	cp -r test/upgrade "$releases/"
 	chmod -R a+rX "$releases"
+	files=()
+	for part in ${PARTS:-}; do files+=("test/upgrade/$part.pl"); done
+	[ ${#files[@]} -gt 0 ] || files=(test/upgrade/*.pl)
 	BIFANG_RELEASES=$releases BIFANG_VERSIONS="${built[*]}" BIFANG_STAGE=$STAGE \
-		TAP_DIR=tap-upgrade test/tap.sh test/upgrade/*.pl >"$log" 2>&1 || status=1
+		TAP_DIR=tap-upgrade test/tap.sh "${files[@]}" >"$log" 2>&1 || status=1
 fi
 skips=$(grep -cE '^ok .*# skip|^1\.\.0 # SKIP' "$log")
 passed=$(grep '^ok ' "$log" | grep -vc '# skip')

@@ -43,6 +43,8 @@ sub install
 {
 	my ($version) = @_;
 	my $from = "$ENV{BIFANG_RELEASES}/$version";
+
+	copy_installation() unless %place;
 	my ($libraries, $scripts) = @place{qw(bifang_fdw.so bifang_fdw.control)};
 
 	unlink "$libraries/bifang_fdw.so", glob "$scripts/bifang_fdw*";
@@ -65,7 +67,6 @@ sub old_node
 {
 	my ($name, $version) = @_;
 
-	copy_installation() unless %place;
 	install($version);
 	my $node = PostgreSQL::Test::Cluster->new($name =~ tr/./_/r);
 	$node->init(extra => [ '-E', 'UTF8' ]);

@@ -1,12 +1,15 @@
 # Programs that were written against a release keep working: its functions, columns, options and settings are all there, and its own
 # regression tests give their results. The wording of messages is no promise, so only the fact of an error is compared. The lines of a
-# release's expected output that today's code does not give are listed, with their reasons, in VERSION.changed.
+# release's expected output that today's code does not give are listed, with their reasons, in VERSION.changed; see Changed.pm.
 use strict;
 use warnings;
 use File::Basename;
 use File::Compare;
+use IPC::Run;
+use List::Util qw(max);
 use PostgreSQL::Test::Utils;
 use Test::More;
+use Changed qw(missing results_in is_error new_error unlisted);
 use Lake;
 use Release qw(versions old_node switch_to);
 
@@ -25,23 +28,18 @@ sub surface_of
 	return { map { $_ => [ split /\n/x, $node->safe_psql('postgres', $surface{$_}) ] } keys %surface };
 }
 
-# Without messages, the padding that follows the widest value, and what a plan says of an answer that is the same.
-sub results_in
+# Counts the errors that a test has gained. Each hunk of the difference counts alone, so an error that is gone hides no new one.
+sub count_new_errors
 {
-	my ($file) = @_;
+	my ($expected, $got) = @_;
+	my ($difference, $count) = (q{}, 0);
 
-	return grep { !/\A(?:NOTICE|WARNING|DETAIL|HINT|CONTEXT|QUERY|LINE\ \d+):|\A[-+ ^]*\z|\A[(]\d+\ rows?[)]\z/x }
-		map { s/\AERROR:.*/ERROR/rx =~ s/\b((?:\d[0-9A-Z]|XX|HV)[0-9A-Z]{3}):?\ [^|]*[a-z]{2}[^|]*/$1 /grx
-			=~ s/\Asame;.*/same/rx =~ s/\s+/ /grx =~ s/\A\ |\ \z//grx } split /\n/x, slurp_file($file);
-}
-
-sub missing
-{
-	my ($old, $new) = @_;
-	my %count;
-
-	$count{$_}++ for @{$new};
-	return grep { --$count{$_} < 0 } @{$old};
+	IPC::Run::run([ 'diff', '-ab', $expected, $got ], '>', \$difference);
+	for my $hunk (split /^\d.*\n/mx, $difference)
+	{
+		$count += max(0, (grep { is_error($_) } $hunk =~ /^>\ (.*)/gmx) - (grep { is_error($_) } $hunk =~ /^<\ (.*)/gmx));
+	}
+	return $count;
 }
 
 # A test that a later release, or today's suite, has unchanged is run there.
@@ -63,7 +61,6 @@ sub check_regression_tests
 	my $release = "$ENV{BIFANG_RELEASES}/$version";
 	my $out = PostgreSQL::Test::Utils::tempdir();
 	my @names = grep { !is_repeated($version, $_) } map { basename($_, '.out') } glob "$release/expected/*.out";
-	my @changed = grep { !/\A(?:[#]|\z)/x } split /\n/x, slurp_file("$ENV{BIFANG_RELEASES}/upgrade/$version.changed");
 
 	return if !@names;
 	system_or_bail('cp', '-a', "$release/test/data", "$out/data");
@@ -77,12 +74,10 @@ sub check_regression_tests
 	system_or_bail('cp', '-r', "$out/results", "$ENV{TESTDIR}/results-$version");
 	for my $name (@names)
 	{
-		my @expected = results_in("$release/expected/$name.out");
-		my @got = results_in("$out/results/$name.out");
-		my @gone = map { "$name: $_" } missing(\@expected, \@got);
+		my @files = ("$release/expected/$name.out", "$out/results/$name.out");
+		my @gone = map { "$name: $_" } missing(map { [ results_in(slurp_file($_)) ] } @files);
 
-		push @gone, map { "$name: a new ERROR" } grep { $_ eq 'ERROR' } missing(\@got, \@expected);
-		is(join("\n", missing(\@gone, \@changed)), q{}, "$version: $name gives its results");
+		is(join("\n", unlisted($version, @gone, (new_error($name)) x count_new_errors(@files))), q{}, "$version: $name gives its results");
 	}
 	return;
 }
