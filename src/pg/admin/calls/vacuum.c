@@ -1,8 +1,8 @@
 /*
  * pg/admin/calls/vacuum.c: VACUUM of lake tables, which flushes, compacts and expires them.
  *
- * Only tables that the statement names count, with their partitions. The workers do the same for
- * all tables anyway, and VACUUM does no more than they would: it only does not wait. Heap tables
+ * Only tables that the statement names count, with their partitions. VACUUM does no more than a
+ * worker would, but does it at once, and also if the table's option worker is off. Heap tables
  * come first, and a lake table that fails is skipped with a WARNING.
  */
 #include "pg/admin/hooks.h"
@@ -94,18 +94,6 @@ typedef struct Vacuum
 	Step step;
 } Vacuum;
 
-static void
-check_table(const Vacuum *v, const BifangOptions *o)
-{
-	if (!o->worker)
-		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-						errmsg("its option \"worker\" is off"),
-						errhint("Call bifang.flush(), bifang.optimize() and bifang.expire() to "
-								"maintain it by hand.")));
-	if (v->skips_locked && !ConditionalLockRelationOid(v->relid, BIFANG_WORK_LOCK))
-		ereport(ERROR, (errcode(ERRCODE_LOCK_NOT_AVAILABLE), errmsg("lock not available")));
-}
-
 static BifangUpkeep
 upkeep_of(Oid relid)
 {
@@ -123,14 +111,13 @@ take_step(void *arg)
 		.rewrite = v->is_full ? BF_REWRITE_ALL : BF_REWRITE_SMALL, .is_routine = true};
 	BifangOptimizeResult unused = {0};
 	BifangIdentitySwitch caller;
-	BifangOptions o;
 
 	if (!bifang_owns_relation(v->relid, GetUserId()))
 		ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
 						errmsg("only its owner can vacuum a lake table")));
 	caller = bifang_become_owner(v->relid);
-	bifang_options_get(v->relid, &o);
-	check_table(v, &o);
+	if (v->skips_locked && !ConditionalLockRelationOid(v->relid, BIFANG_WORK_LOCK))
+		ereport(ERROR, (errcode(ERRCODE_LOCK_NOT_AVAILABLE), errmsg("lock not available")));
 	if (v->step == STEP_FLUSH)
 		bifang_flush_table(v->relid, &unused);
 	else if (v->step == STEP_COMPACT && upkeep_of(v->relid).compacts)

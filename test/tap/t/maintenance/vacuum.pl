@@ -42,14 +42,17 @@ is(sql(q{SELECT count(*) FROM bifang.snapshots('orders') WHERE committed_at < no
 
 # ---- tables that were created here
 
-sql(q{CREATE TABLE own (id int) USING bifang; CREATE TABLE left_alone (id int) USING bifang WITH (worker = 'off')});
-flush_thrice($_) for qw(own left_alone);
-sql("SELECT bifang.set_property('$_', 'history.expire.max-snapshot-age-ms', '1'); INSERT INTO $_ VALUES (4)") for qw(own left_alone);
-my ($snapshots, $files) = (snapshots('left_alone'), files('left_alone'));
-like((outcome($node, 'VACUUM left_alone, own'))[2], qr/WARNING:[^\n]*"left_alone"[^\n]*"worker"/x, q{a table with worker 'off' is skipped with a warning});
-ok(snapshots('left_alone') == $snapshots && files('left_alone') eq $files, 'and stays as it is');
-is(sql(q{SELECT count(*), sum(rows) FROM bifang.files('own')}), '1|4', 'the other table is flushed and compacted');
-cmp_ok(snapshots('own'), '<', $snapshots, 'and expired');
+sql(q{CREATE TABLE own (id int) USING bifang; CREATE TABLE by_hand (id int) USING bifang WITH (worker = 'off')});
+for my $table (qw(own by_hand))
+{
+	flush_thrice($table);
+	sql("SELECT bifang.set_property('$table', 'history.expire.max-snapshot-age-ms', '1'); INSERT INTO $table VALUES (4)");
+	my $snapshots = snapshots($table);
+
+	is((outcome($node, "VACUUM $table"))[2], q{}, "VACUUM takes the table $table, whatever its option worker");
+	is(sql("SELECT count(*), sum(rows) FROM bifang.files('$table')"), '1|4', 'the table is flushed and compacted');
+	cmp_ok(snapshots($table), '<', $snapshots, 'and expired');
+}
 
 # ---- a lake partition that fails
 
@@ -79,7 +82,7 @@ sql(q{CREATE TABLE elder (id int); CREATE TABLE lacking () INHERITS (elder) USIN
 unlink(glob("$dir/lake/public/lacking/data/*.parquet")) or die "lacking: $!";
 like((outcome($node, 'VACUUM ANALYZE lacking, elder, plain'))[2], qr/\A[^\n]*WARNING:[^\n]*"lacking"/x, 'a missing data file only skips its table');
 is(sql(q{SELECT count(*) FROM pg_stats WHERE tablename = 'plain'}), 1, 'and the next one has its statistics');
-like((outcome($node, 'VACUUM ANALYZE left_alone (unknown)'))[2], qr/ERROR:.*"unknown"/x, 'a wrong column is an error');
+like((outcome($node, 'VACUUM ANALYZE by_hand (unknown)'))[2], qr/ERROR:.*"unknown"/x, 'a wrong column is an error');
 
 sql(q{BEGIN; LOCK plain, own IN SHARE MODE; PREPARE TRANSACTION 'holder'});
 unlike((outcome($node, q{SET lock_timeout = '10s'; VACUUM (ANALYZE, SKIP_LOCKED) plain, own}))[2], qr/timeout/x, 'SKIP_LOCKED holds for ANALYZE too');
