@@ -550,7 +550,9 @@ ask(BfKafkaClient *c, Attempts *t, BfError *err)
 		q->metadata->topics[0].err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
 	{
 		c->broken = true;
-		BF_FAIL(err, BF_ERR_NOTFOUND, "the brokers have no such topic");
+		bf_error(err, BF_ERR_NOTFOUND, "the brokers have no such topic");
+		err->hint = "Create the topic on the brokers, or correct option \"topic\".";
+		return err->code;
 	}
 	BF_TRY(bfi_kafka_refused(c, q->code, err));
 	return bfi_kafka_go_on(c, BFI_KAFKA_WAIT_MS, t->deadline, q->code, err);

@@ -258,6 +258,23 @@ find_archived(const BifangOptions *o, const BfIceAt *at, const BifangPoint *p, S
 			   : NULL;
 }
 
+static void
+refuse_time(const BifangOptions *o, const BfIceMetadata *m, const BfError *why)
+{
+	int64 earliest = PG_INT64_MAX;
+
+	for (int32 i = 0; i < m->snapshots.n; i++)
+		earliest = Min(earliest, m->snapshots.all[i].timestamp_ms);
+	ereport(ERROR,
+			(errcode(ERRCODE_UNDEFINED_FILE),
+			 errmsg("cannot travel back in table \"%s\": %s", get_rel_name(o->relid), why->text),
+			 m->snapshots.n > 0
+				 ? errdetail("Its earliest snapshot is of %s.",
+							 timestamptz_to_str((Max(earliest, 0) - BIFANG_UNIX_MSECS) * 1000))
+				 : errdetail("It has not been flushed yet."),
+			 errhint("bifang.snapshots() lists the times that can be read.")));
+}
+
 /* Finds the point in the table's metadata, or else in its archive. */
 static void
 resolve(MemoryContext cxt, const BifangOptions *o, const BfIceAt *at, Snapshot snap, BifangPoint *p)
@@ -278,6 +295,9 @@ resolve(MemoryContext cxt, const BifangOptions *o, const BfIceAt *at, Snapshot s
 								  p->table, archived, &p->at, &err);
 		p->is_thinned = p->is_thinned && at->time_ms >= archived->replaced_ms;
 	}
+	if (status == BF_ERR_NOTFOUND && archived == NULL && at->kind == BF_ICE_AT_TIME &&
+		OidIsValid(o->relid))
+		refuse_time(o, p->table->metadata, &err);
 	if (status != BF_OK)
 		BIFANG_CHECK(bf_error_object(&err, p->metadata_path), &err);
 }

@@ -22,6 +22,7 @@
 #include "pg/ddl/events.h"
 #include "pg/ddl/utility/utility.h"
 #include "pg/dml/hooks.h"
+#include "pg/facade/hints.h"
 #include "pg/facade/listing.h"
 #include "pg/facade/sample.h"
 #include "pg/facade/size_calls.h"
@@ -271,8 +272,7 @@ on_object_access(ObjectAccessType access, Oid class, Oid object, int column, voi
 static void
 on_log(ErrorData *e)
 {
-	bifang_utility_hint_at_merge(e);
-	bifang_sample_hint(e);
+	bifang_hint_at(e);
 	bifang_decoder_quieten(e);
 	if (bifang_warnings_note(e) && next_log != NULL)
 		next_log(e);

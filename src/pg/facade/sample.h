@@ -20,8 +20,6 @@
 
 /* Adds the condition if the relation is sampled. Raises for a method of another extension. */
 extern void bifang_sample_plan(PlannerInfo *root, RelOptInfo *rel);
-/* Adds a hint to the parser's refusal to sample one of our tables itself. */
-extern void bifang_sample_hint(ErrorData *e);
 
 typedef struct BifangSampler BifangSampler;
 

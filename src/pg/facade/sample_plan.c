@@ -3,20 +3,17 @@
  */
 #include "pg/facade/sample.h"
 
-#include "access/xact.h"
 #include "optimizer/optimizer.h"
 #include "optimizer/restrictinfo.h"
-#include "storage/lock.h"
 #include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
 
+#include "pg/facade/hints.h"
 #include "pg/facade/internal.h"
-#include "pg/server/lists.h"
 #include "pg/server/version.h"
 
 PG_FUNCTION_INFO_V1(bifang_is_sampled);
 
-#define RANDOM_HINT "For a sample of 1 percent, write WHERE random() < 0.01."
 /* The server's own guess at a percentage that is not known while planning. */
 #define UNKNOWN_FRACTION 0.1
 
@@ -26,7 +23,7 @@ bifang_is_sampled(PG_FUNCTION_ARGS)
 {
 	ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 					errmsg("TABLESAMPLE is not supported for changes that wait in a topic"),
-					errhint(RANDOM_HINT)));
+					errhint(BIFANG_RANDOM_HINT)));
 	PG_RETURN_NULL();
 }
 
@@ -80,32 +77,4 @@ bifang_sample_plan(PlannerInfo *root, RelOptInfo *rel)
 	condition->norm_selec = sampled_fraction(root, rte->tablesample);
 	rel->baserestrictinfo = lappend(rel->baserestrictinfo, condition);
 	rel->consider_parallel = false;
-}
-
-static bool
-has_locked_our_table(void)
-{
-	bifang_foreach_oid (relid, bifang_foreign_tables(InvalidOid))
-	{
-		LOCKTAG tag;
-
-		SET_LOCKTAG_RELATION(tag, MyDatabaseId, relid);
-		if (bifang_lock_held(&tag, AccessShareLock) && bifang_table_is_ours(relid))
-			return true;
-	}
-	return false;
-}
-
-/* The error names no table, and views get it too. But the parser has locked the table, and the
- * transaction is not aborted yet. */
-void
-bifang_sample_hint(ErrorData *e)
-{
-	if (e->elevel == ERROR && e->hint == NULL && e->message_id != NULL &&
-		strcmp(e->message_id,
-			   "TABLESAMPLE clause can only be applied to tables and materialized views") == 0 &&
-		IsTransactionState() && has_locked_our_table())
-		e->hint =
-			MemoryContextStrdup(e->assoc_context, "A lake table is a foreign table, which can be "
-												  "sampled only through a parent. " RANDOM_HINT);
 }

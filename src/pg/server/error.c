@@ -4,7 +4,9 @@
 #include "pg/server/error.h"
 
 #include <errno.h>
+#include <pwd.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "access/xlog.h"
 #include "miscadmin.h"
@@ -74,6 +76,16 @@ is_file_of_snapshot(const char *path)
 }
 
 static int
+hint_at_permissions(void)
+{
+	const struct passwd *user = getpwuid(geteuid());
+
+	return errhint("The server runs as the operating-system user \"%s\". That user needs access to "
+				   "the path, and to each directory above it.",
+				   user != NULL ? user->pw_name : psprintf("%u", (unsigned) geteuid()));
+}
+
+static int
 hint(const BfError *err)
 {
 	if (err->hint != NULL)
@@ -81,6 +93,8 @@ hint(const BfError *err)
 	if (err->unverified != NULL)
 		return errhint("Set option \"verify_checksums\" to off to read the %s anyway.",
 					   err->unverified);
+	if (err->sys_errno == EACCES && err->object[0] == '/')
+		return hint_at_permissions();
 	if (embedded_lake_is_missing(err))
 		return errhint(
 			"Directory \"bifang\" of the data directory, with all embedded tables, is "

@@ -116,7 +116,7 @@ hint_for(const BfiMemberColumn *c, const BfField *f, BfView shown)
 	if (bfi_wants_number(f) && quotes && !is_number && text.len > 0 && text.len % 4 == 0 &&
 		!c->member->in_base64)
 		return "If the value is a decimal in base64, set column option \"base64_scale\" to its "
-			   "scale.";
+			   "scale. To read such values as NULL, set option \"bad_members\" to 'null'.";
 	return "Change the column's type, or set option \"bad_members\" to 'null' to read such values "
 		   "as NULL.";
 }

@@ -506,6 +506,7 @@ bifang_make_table(const BifangOptions *o, BifangNewColumns *columns, List *parti
 	seed = number_for_catalog(o, columns);
 	key = bifang_primary_key_of_new(o, schema);
 	spec = bifang_partition_spec(schema, partition_by);
+	bifang_partition_warn(schema, spec);
 	properties = initial_properties(o, columns);
 	row.catalog = bifang_catalog_claim(o);
 	BIFANG_CHECK(bf_ice_create_identified(

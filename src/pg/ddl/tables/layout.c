@@ -79,6 +79,7 @@ write_partitioning(void *text, BfArena *a, const BifangTable *t)
 {
 	const BfIceSpec *spec = bifang_partition_spec(t->ice->schema, bifang_partition_split(text));
 
+	bifang_partition_warn(t->ice->schema, spec);
 	return BIFANG_RESULT(const char *, bf_ice_set_spec, a, t->ice, spec);
 }
 

@@ -1,5 +1,5 @@
 /*
- * pg/ddl/utility/conflict.c: INSERT ... ON CONFLICT (key) for lake tables, and the hint for MERGE.
+ * pg/ddl/utility/conflict.c: INSERT ... ON CONFLICT (key) for lake tables.
  *
  * The planner would look for an index of the key. Without the key's columns, the clause reaches the
  * wrapper. A DO UPDATE that replaces the whole row needs no old row: it becomes a DO NOTHING that
@@ -165,16 +165,4 @@ bifang_utility_translate_conflict(Query *query, List **seen)
 	conflict->arbiterElems = NIL;
 	conflict->arbiterWhere = NULL;
 	conflict->constraint = InvalidOid;
-}
-
-/* No catalog can be read here, so the hint goes to any foreign table. */
-void
-bifang_utility_hint_at_merge(ErrorData *e)
-{
-	if (e->elevel == ERROR && e->hint == NULL && e->message_id != NULL && e->detail != NULL &&
-		strcmp(e->message_id, "cannot execute MERGE on relation \"%s\"") == 0 &&
-		strcmp(e->detail,
-			   dgettext(e->domain, "This operation is not supported for foreign tables.")) == 0)
-		e->hint = MemoryContextStrdup(
-			e->assoc_context, "For a lake table, write INSERT ... ON CONFLICT (key) DO UPDATE.");
 }

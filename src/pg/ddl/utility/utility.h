@@ -40,7 +40,5 @@ extern void bifang_utility_pass(const BifangUtility *u, void *stmt);
  * the partitions on which that depends to *seen.
  */
 extern void bifang_utility_translate_conflict(Query *query, List **seen);
-/* Adds a hint to the server's refusal of MERGE. */
-extern void bifang_utility_hint_at_merge(ErrorData *e);
 
 #endif

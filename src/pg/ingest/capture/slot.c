@@ -287,7 +287,7 @@ bifang_slot_check_server(void)
 				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 				 errmsg("mirrors need \"%s\" in output_plugin_libraries", BIFANG_OUTPUT_PLUGIN),
 				 errhint("Add it to that setting in the server's configuration, and reload "
-						 "the configuration.")));
+						 "the configuration. With ALTER SYSTEM, write the list without quotes.")));
 }
 
 void

@@ -102,6 +102,26 @@ bifang_partition_spec(const BfSchema *schema, List *elements)
 	return spec;
 }
 
+void
+bifang_partition_warn(const BfSchema *schema, const BfIceSpec *spec)
+{
+	for (const BfIcePartitionField *f = spec->fields; f < spec->fields + spec->n_fields; f++)
+	{
+		const BfField *column = &schema->fields[bf_schema_find_id(schema, f->source_id)];
+		const char *name = bifang_shown(column->name);
+
+		if (f->transform.kind == BF_TRANSFORM_IDENTITY &&
+			(column->type.kind == BF_KIND_TIMESTAMP || column->type.kind == BF_KIND_TIMESTAMPTZ))
+			ereport(
+				WARNING,
+				(errmsg("each timestamp in column \"%s\" gets a partition and a file of its own",
+						name),
+				 errhint("Partition by day(%s) instead. bifang.set_partitioning() changes an "
+						 "existing table.",
+						 quote_identifier(name))));
+	}
+}
+
 /* False: no text can say it. */
 static bool
 append_element(StringInfo s, const BfSchema *schema, int32 at, BfTransform transform)

@@ -23,6 +23,8 @@ extern List *bifang_partition_split(const char *text);
  * for unknown columns, unknown transforms and types that a transform does not take.
  */
 extern BfIceSpec *bifang_partition_spec(const BfSchema *schema, List *elements);
+/* Warns if such a new spec would make a file for nearly every row. */
+extern void bifang_partition_warn(const BfSchema *schema, const BfIceSpec *spec);
 /*
  * Returns a partition spec as text, or NULL if it has no fields, or a field that the grammar cannot
  * express.

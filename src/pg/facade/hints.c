@@ -1,0 +1,158 @@
+/*
+ * pg/facade/hints.c: see hints.h.
+ *
+ * An error is known by its untranslated format, and by a name in its message.
+ */
+#include "pg/facade/hints.h"
+
+#include "access/xact.h"
+#include "commands/defrem.h"
+#include "foreign/foreign.h"
+#include "miscadmin.h"
+#include "storage/lock.h"
+#include "tcop/tcopprot.h"
+
+#include "base/ascii.h"
+#include "pg/catalog/option/options.h"
+#include "pg/server/lists.h"
+#include "pg/server/version.h"
+
+#define NO_WRAPPER "foreign-data wrapper \"%s\" does not exist"
+#define NO_METHOD "access method \"%s\" does not exist"
+#define NO_FUNCTION "function %s does not exist"
+#define BAD_BYTES "invalid byte sequence for encoding \"%s\": %s"
+
+#define CREATE_HINT "Run CREATE EXTENSION bifang_fdw in this database."
+#define TABLE_HINT(format)                                                                    \
+	"A foreign table finds the columns itself: CREATE FOREIGN TABLE t () SERVER ... OPTIONS " \
+	"(format '" format "', location '...')."
+#define COPY_HINT                                                                                 \
+	"COPY reads a single uncompressed file. For a compressed file or a pattern, run CREATE "      \
+	"FOREIGN TABLE f () SERVER ... OPTIONS (format 'csv', location '...'), and then INSERT INTO " \
+	"... SELECT from it."
+
+static bool
+is_of_name(char c)
+{
+	return c == '_' || bf_ascii_letter((uint8_t) c) || bf_ascii_digit((uint8_t) c);
+}
+
+static bool
+has_word(const char *text, const char *word)
+{
+	for (const char *p = text; p != NULL && (p = strstr(p, word)) != NULL; p++)
+		if ((p == text || !is_of_name(p[-1])) && !is_of_name(p[strlen(word)]))
+			return true;
+	return false;
+}
+
+/* These errors name no table. But the parser has locked it, and the transaction is not aborted
+ * yet. */
+static bool
+has_locked_table(const char *with_option)
+{
+	bifang_foreach_oid (relid, IsTransactionState() ? bifang_foreign_tables(InvalidOid) : NIL)
+	{
+		LOCKTAG tag;
+
+		SET_LOCKTAG_RELATION(tag, MyDatabaseId, relid);
+		if (!bifang_lock_held(&tag, AccessShareLock) || !bifang_table_is_ours(relid))
+			continue;
+		if (with_option == NULL)
+			return true;
+		bifang_foreach_node (DefElem, option, GetForeignTable(relid)->options)
+			if (strcmp(option->defname, with_option) == 0)
+				return true;
+	}
+	return false;
+}
+
+static bool
+reads_our_table(const ErrorData *e)
+{
+	return has_locked_table(NULL);
+}
+
+static bool
+reads_keyed_table(const ErrorData *e)
+{
+	return has_locked_table("primary_key");
+}
+
+static bool
+is_about_foreign_table(const ErrorData *e)
+{
+	return e->detail != NULL &&
+		   strcmp(e->detail,
+				  dgettext(e->domain, "This operation is not supported for foreign tables.")) == 0;
+}
+
+static bool
+calls_read_parquet(const ErrorData *e)
+{
+	return has_word(debug_query_string, "read_parquet");
+}
+
+static bool
+names_pattern(const ErrorData *e)
+{
+	return e->saved_errno == ENOENT && strchr(e->message, '*') != NULL;
+}
+
+static bool
+is_in_first_line(const ErrorData *e)
+{
+	return e->context != NULL && strncmp(e->context, "COPY ", strlen("COPY ")) == 0 &&
+		   has_word(e->context, "1");
+}
+
+static const struct
+{
+	const char *format;
+	const char *word;					 /* in the message; may be NULL */
+	bool (*applies)(const ErrorData *e); /* may be NULL */
+	const char *hint;
+} mistakes[] = {
+	{NO_WRAPPER, "bifang_fdw", NULL, CREATE_HINT},
+	{NO_METHOD, "bifang", NULL, CREATE_HINT},
+	{"schema \"%s\" does not exist", "bifang", NULL, CREATE_HINT},
+	{"extension \"%s\" is not available", "bifang", NULL, "The extension is named bifang_fdw."},
+	{NO_WRAPPER, "bifang", NULL, "The wrapper is named bifang_fdw."},
+	{NO_METHOD, "bifang_fdw", NULL, "For a lake table, write USING bifang."},
+	{NO_FUNCTION, "read_csv", NULL, TABLE_HINT("csv")},
+	{NO_FUNCTION, "read_csv_auto", NULL, TABLE_HINT("csv")},
+	{NO_FUNCTION, "read_json", NULL, TABLE_HINT("json")},
+	{NO_FUNCTION, "read_json_auto", NULL, TABLE_HINT("json")},
+	{NO_FUNCTION, "read_parquet", NULL,
+	 "Write bifang.read_parquet('...') AS (name type, ...). " TABLE_HINT("parquet")},
+	{"a column definition list is required for functions returning \"record\"", NULL,
+	 calls_read_parquet, "Add AS (name type, ...) after the call. " TABLE_HINT("parquet")},
+	{"could not open file \"%s\" for reading: %m", NULL, names_pattern, COPY_HINT},
+	/* The second bytes of gzip and of zstd. */
+	{BAD_BYTES, "0x8b", is_in_first_line, COPY_HINT},
+	{BAD_BYTES, "0xb5", is_in_first_line, "If the file is compressed: " COPY_HINT},
+	{"column \"%s.%s\" must appear in the GROUP BY clause or be used in an aggregate function",
+	 NULL, reads_keyed_table,
+	 "The primary key of a lake table does not stand for its other columns here. List those in "
+	 "GROUP BY too."},
+	{"cannot execute MERGE on relation \"%s\"", NULL, is_about_foreign_table,
+	 "For a lake table, write INSERT ... ON CONFLICT (key) DO UPDATE."},
+	{"TABLESAMPLE clause can only be applied to tables and materialized views", NULL,
+	 reads_our_table,
+	 "A lake table is a foreign table, which can be sampled only through a "
+	 "parent. " BIFANG_RANDOM_HINT}};
+
+void
+bifang_hint_at(ErrorData *e)
+{
+	if (e->elevel != ERROR || e->message_id == NULL || e->message == NULL)
+		return;
+	for (size_t i = 0; i < lengthof(mistakes); i++)
+		if (strcmp(e->message_id, mistakes[i].format) == 0 &&
+			(mistakes[i].word == NULL || has_word(e->message, mistakes[i].word)) &&
+			(mistakes[i].applies == NULL || mistakes[i].applies(e)))
+		{
+			e->hint = MemoryContextStrdup(e->assoc_context, mistakes[i].hint);
+			return;
+		}
+}
