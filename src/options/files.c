@@ -29,10 +29,26 @@ bf_options_codec(const char *name, BfCodec *out, BfRefusal *r)
 }
 
 static bool
+is_among(const char *list, const char *name)
+{
+	return bf_flat_list_has(list, (BfView){(const uint8_t *) name, (uint32_t) strlen(name)});
+}
+
+static bool
 is_inferred(const BfTableOptions *o, const char *name)
 {
-	return bf_flat_list_has(o->inferred_options,
-							(BfView){(const uint8_t *) name, (uint32_t) strlen(name)});
+	return is_among(o->inferred_options, name);
+}
+
+void
+bf_options_flat_column(const BfColumnOptions *o, BfFlatColumn *out)
+{
+	BfFlatSpelling *separator =
+		is_among(o->inferred_options, "decimal_separator") ? &out->usual : &out->given;
+	BfFlatSpelling *order = is_among(o->inferred_options, "date_order") ? &out->usual : &out->given;
+
+	separator->decimal_separator = (uint8_t) o->decimal_separator;
+	order->date_order = o->date_order;
 }
 
 bool
@@ -83,6 +99,8 @@ static void
 set_inferred_apart(const BfTableOptions *o, BfFlatOptions *f)
 {
 	f->usual.is_known = o->inferred_options != NULL;
+	if (is_inferred(o, "skip_lines"))
+		f->usual.n_title_lines = count_in(o->skip_lines);
 	if (is_inferred(o, "delimiter"))
 	{
 		f->usual.delimiter = f->delimiter;
@@ -95,12 +113,12 @@ set_inferred_apart(const BfTableOptions *o, BfFlatOptions *f)
 	}
 	if (is_inferred(o, "decimal_separator"))
 	{
-		f->usual.decimal_separator = f->decimal_separator;
+		f->usual.spelling.decimal_separator = f->decimal_separator;
 		f->decimal_separator = 0;
 	}
 	if (is_inferred(o, "date_order"))
 	{
-		f->usual.date_order = f->date_order;
+		f->usual.spelling.date_order = f->date_order;
 		f->date_order = BF_DATES_UNORDERED;
 	}
 }
@@ -132,6 +150,10 @@ bf_options_flat(const BfTableOptions *o, BfFlatOptions *out, BfRefusal *r)
 						   .checks_text = o->invalid_text == BF_INVALID_TEXT_ERROR,
 						   .allows_missing = o->missing_columns == BF_MISSING_NULL,
 						   .allows_narrow = o->missing_columns != BF_MISSING_ERROR,
+						   .needs_names = o->match_by_name,
+						   .keeps_empty_rows = o->keep_empty_rows,
+						   .trusts_titles =
+							   o->compatibility == BF_RULES_0_2 || o->compatibility == BF_RULES_0_4,
 						   .record_bytes_max = BF_FLAT_RECORD_BYTES_MAX,
 						   .chunk_bytes = BF_FLAT_CHUNK_BYTES};
 	set_inferred_apart(o, out);

@@ -15,6 +15,8 @@ extern BfStatus bf_options_codec(const char *name, BfCodec *out, BfRefusal *r) B
  * `null`, the code page and the time zone directory. */
 extern BfStatus
 bf_options_flat(const BfTableOptions *o, BfFlatOptions *out, BfRefusal *r) BF_MUST_CHECK;
+/* Sets a column's members `given` and `usual` from its options. */
+extern void bf_options_flat_column(const BfColumnOptions *o, BfFlatColumn *out);
 /* Removes a name from a value of the option inferred_options. Returns whether it was there. */
 extern bool bf_options_forget_inferred(char *inferred, const char *name);
 

@@ -109,8 +109,8 @@
 	  "{locations}")                                                                               \
 	X(compatibility, "compatibility", COMPATIBILITY, ON_SERVER | ON_TABLE | ON_IMPORT, \
 	  VALUE("current"), ANYONE, ALL, \
-	  "The release whose rules apply to file names, record members, renames, imports and the "     \
-	  "rights of engines. An upgrade sets it, so that existing objects keep their meaning.")       \
+	  "The release whose rules apply to file names, titles, record members, renames, imports "     \
+	  "and engines' rights. An upgrade sets it, so that existing objects keep their meaning.")     \
 	X(ns, "namespace", TEXT, ON_TABLE, \
 	  TOLD("the schema's name at creation"), ANYONE, LAKES, \
 	  "Namespace of the lake table in the server's catalog.")                                      \
@@ -150,12 +150,19 @@
 	  VALUE("auto"), ANYONE, DELIMITED, \
 	  "Whether a line has the names of the columns. Without one, they are read by position. " \
 	  "With 2 or 3, the header has so many lines, and the first has the names.") \
+	X(match_by_name, "match_by_name", BOOL, ON_TABLE | ON_IMPORT, \
+	  TOLD("true if the files at creation have the columns' names"), ANYONE, DELIMITED, \
+	  "With header 'true', refuses a file whose header has none of the columns' names. " \
+	  "Otherwise such a file is read by position.") \
 	X(skip_lines, "skip_lines", COUNT, ON_TABLE | ON_IMPORT, \
 	  TOLD("the titles above the header"), ANYONE, DELIMITED, \
 	  "Number of lines to skip at the top of each file.") \
 	X(skip_last_lines, "skip_last_lines", COUNT, ON_TABLE | ON_IMPORT, \
 	  NO_DEFAULT, ANYONE, DELIMITED, \
 	  "Number of lines to skip at the end of each file. Empty lines do not count.") \
+	X(keep_empty_rows, "keep_empty_rows", BOOL, ON_TABLE | ON_IMPORT, \
+	  VALUE("false"), ANYONE, DELIMITED, \
+	  "Reads a line whose fields are all empty as a row, as COPY does.") \
 	X(comment, "comment", CHARACTER, ON_TABLE | ON_IMPORT, \
 	  NO_DEFAULT, ANYONE, DELIMITED, \
 	  "Lines that begin with this character are skipped.") \
@@ -179,12 +186,12 @@
 	  "Symbols to drop around numbers, such as '$, %'. With '()', brackets mean a minus.") \
 	X(encoding, "encoding", ENCODING, ON_TABLE | ON_IMPORT, \
 	  VALUE("UTF8"), ANYONE, FLAT, \
-	  "An encoding such as WIN1252, SJIS, GBK or BIG5, for files without a byte order mark.") \
+	  "An encoding such as WIN1252, SJIS, GBK or BIG5, for files that are not in UTF-8 or UTF-16.") \
 	X(decimal_separator, "decimal_separator", DECIMAL_SEPARATOR, ON_TABLE | ON_IMPORT, \
 	  TOLD("as the column's first values show"), ANYONE, DELIMITED, \
 	  "The character before a number's decimals. The other one can group thousands.") \
 	X(date_order, "date_order", DATE_ORDER, ON_TABLE | ON_IMPORT, \
-	  TOLD("as the values show"), ANYONE, FLAT, \
+	  TOLD("as the column's first values show"), ANYONE, FLAT, \
 	  "Whether the day or the month comes first in a date like 01/02/2024.") \
 	X(date_format, "date_format", DATE_FORMAT, ON_TABLE | ON_IMPORT, \
 	  NO_DEFAULT, ANYONE, FLAT, \
@@ -825,7 +832,16 @@
 	  "Selects among several columns of the same name in a file, counting from 1.")                \
 	X(inferred, "inferred", TEXT, ON_COLUMN, \
 	  NO_DEFAULT, ANYONE, ALL, \
-	  "The type of number that was inferred from CSV or JSON files. The extension sets it.")       \
+	  "The type that was inferred from CSV or JSON files. Drop the option to confirm the type.")   \
+	X(decimal_separator, "decimal_separator", DECIMAL_SEPARATOR, ON_COLUMN, \
+	  TOLD("the table's option"), ANYONE, DELIMITED, \
+	  "The character before the decimals of this column's numbers.") \
+	X(date_order, "date_order", DATE_ORDER, ON_COLUMN, \
+	  TOLD("the table's option"), ANYONE, FLAT, \
+	  "Whether the day or the month comes first in this column's dates.") \
+	X(inferred_options, "inferred_options", TEXT, ON_COLUMN, \
+	  NO_DEFAULT, ANYONE, FLAT, \
+	  "The column's options that were inferred at creation. The extension sets it.") \
 	X(member, "member", TEXT, ON_COLUMN, \
 	  TOLD("the column's name"), ANYONE, MEMBERS, \
 	  "Member of the record, such as '/customer/phones/0' or 'customer.phones[0]'.")       \

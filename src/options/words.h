@@ -42,6 +42,7 @@ typedef enum BfCompatibility
 {
 	BF_RULES_CURRENT,
 	BF_RULES_0_2,
+	BF_RULES_0_4,
 	BF_RULES_0_5
 } BfCompatibility;
 

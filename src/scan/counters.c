@@ -6,9 +6,9 @@
 void
 bf_read_counters_add(BfReadCounters *to, const BfReadCounters *from)
 {
-	_Static_assert(sizeof *to % sizeof(int64_t) == 0, "counters are int64_t");
-	for (size_t i = 0; i < sizeof *to / sizeof(int64_t); i++)
+	for (size_t i = 0; i < offsetof(BfReadCounters, left_out) / sizeof(int64_t); i++)
 		((int64_t *) to)[i] += ((const int64_t *) from)[i];
+	bf_left_out_add(&to->left_out, &from->left_out);
 }
 
 void

@@ -6,6 +6,7 @@
 
 #include "read/delete/load.h"
 #include "read/filter/filter.h"
+#include "read/flat/flat.h"
 #include "read/keep/keep.h"
 #include "log/kafka/segment.h"
 #include "parquet/parquet.h"
@@ -16,7 +17,7 @@
 #define BF_COUNTER_LISTS_MAX 14
 
 /*
- * Counters of the work that a scan has done. The struct has only int64_t members, so that the
+ * Counters of the work that a scan has done. All members before `left_out` are int64_t, so that the
  * counters of several readers can be added.
  */
 typedef struct BfReadCounters
@@ -46,6 +47,7 @@ typedef struct BfReadCounters
 		int64_t by_join;
 		int64_t one_by_one; /* rows that the host has tested one at a time */
 	} removed;				/* rows that vectorized filters have removed */
+	BfLeftOut left_out;
 } BfReadCounters;
 
 typedef struct BfNamedCounter

@@ -25,6 +25,7 @@ typedef struct Result
 	uint64_t hash;
 	int64_t n_rows;
 	int64_t n_bad;
+	BfLeftOut left_out;
 } Result;
 
 static const BfFlatLiteral parts[] = {
@@ -54,7 +55,7 @@ read_piece(BfArena *a, BfSource *source, Table *t, BfFlatPiece piece, Result *ou
 	BfReader *r;
 
 	BF_TRY(bf_flat_open(a, source, (BfFlatTable){&t->options, t->columns, t->n}, &f, err));
-	bf_flat_count_bad_records(f, &out->n_bad);
+	bf_flat_count_in(f, (BfFlatCounters){&out->n_bad, &out->left_out, 0});
 	BF_TRY(bf_flat_reader(f, &(BfProjection){&schema, numbers, t->n_read, false}, numbers, piece,
 						  &r, err));
 	for (;;)
@@ -119,10 +120,11 @@ add_controls(BfFlatOptions *o, uint64_t lines, uint64_t values)
 	o->null_words = (values & 4) != 0 ? "NA, -, 1" : NULL;
 	o->number_symbols = (values & 8) != 0 ? "$, (), -, %" : NULL;
 	o->date_format = (values & 16) != 0 ? "DD/MM/YY HH12:MI AM|YYYYMM|Mon\"-\"YY" : NULL;
+	o->keeps_empty_rows = values % 5 == 0;
 	o->replaces_text = (values & 32) != 0;
 	if ((values & 64) != 0)
-		o->usual = (BfFlatUsual){true, ',', (values & 128) != 0 ? BF_HEADER_ON : BF_HEADER_OFF, '.',
-								 BF_DATES_DMY};
+		o->usual = (BfFlatUsual){
+			true, ',', (values & 128) != 0 ? BF_HEADER_ON : BF_HEADER_OFF, 0, {'.', BF_DATES_DMY}};
 }
 
 static void

@@ -32,10 +32,10 @@
 #include "pg/ddl/tables/comments.h"
 #include "pg/ddl/tables/drop.h"
 #include "pg/ddl/tables/feed_checks.h"
-#include "pg/ddl/tables/infer.h"
 #include "pg/ddl/tables/indexes.h"
 #include "pg/ddl/tables/primary_key.h"
 #include "pg/ddl/tables/names.h"
+#include "pg/ddl/tables/overrule.h"
 #include "pg/ddl/tables/rename.h"
 #include "pg/ddl/tables/restore.h"
 #include "pg/ddl/tables/restore_begin.h"
@@ -121,7 +121,7 @@ forget(void *arg)
 static void
 begin_command(Node *command)
 {
-	const AlterTableStmt *alter = (const AlterTableStmt *) command;
+	AlterTableStmt *alter = (AlterTableStmt *) command;
 
 	if (transaction.at_end.func == NULL)
 	{
@@ -132,10 +132,10 @@ begin_command(Node *command)
 	transaction.is_drop_table =
 		IsA(command, DropStmt) && ((const DropStmt *) command)->removeType == OBJECT_TABLE;
 	bifang_foreach (AlterTableCmd, cmd, IsA(command, AlterTableStmt) ? alter->cmds : NIL)
-		if (cmd->subtype == AT_GenericOptions &&
+		if ((cmd->subtype == AT_GenericOptions || cmd->subtype == AT_AlterColumnGenericOptions) &&
 			bifang_table_is_ours(RangeVarGetRelid(alter->relation, NoLock, true)))
 		{
-			bifang_overrule_inferred(RangeVarGetRelid(alter->relation, NoLock, false), alter->cmds);
+			bifang_overrule_inferred(RangeVarGetRelid(alter->relation, NoLock, false), alter);
 			break;
 		}
 	bifang_key_drop_by_name(command);
@@ -184,6 +184,7 @@ end_command(const Node *command)
 		bifang_restore_expect_catalog();
 	bifang_retention_follow(command);
 	bifang_indexes_follow(command);
+	bifang_overrule_follow(command);
 	bifang_check_subcommands(command);
 	bifang_validate_constraints(command);
 	bifang_feed_checks_follow(command);

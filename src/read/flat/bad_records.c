@@ -15,6 +15,7 @@ bfi_record_blame(BfFlatFile *f, const uint8_t *start, const uint8_t *at, BfError
 		f->values.is_ambiguous)
 		return bfi_input_blame(&f->in, at, err);
 	f->bad.offset = bfi_input_offset(&f->in, start);
+	f->bad.n_lines = f->table.options->json ? 1 : 1 + bfi_count_line_ends(start, f->in.pos);
 	return err->code;
 }
 
@@ -56,8 +57,10 @@ bfi_put_bad_record(BfFlatFile *f, int32_t *n_rows, BfError *err)
 
 	if (!bfi_record_was_bad(f))
 		return err->code;
-	if (f->bad.count != NULL)
-		++*f->bad.count;
+	if (f->counters.n_bad_records != NULL)
+		++*f->counters.n_bad_records;
+	if (skips)
+		bfi_leave_out(f, BF_LEFT_BAD, offset, f->bad.n_lines, err);
 	for (int32_t i = 0; i < f->n_wanted; i++)
 		bf_fill_begin(f->wanted[i]->put.vector, *n_rows, skips);
 	if (!skips && f->bad.reasons != NULL)
@@ -65,10 +68,4 @@ bfi_put_bad_record(BfFlatFile *f, int32_t *n_rows, BfError *err)
 	*n_rows += !skips;
 	bf_error_clear(err);
 	return bf_check_cancel(bf_arena_host(f->arena), err);
-}
-
-void
-bf_flat_count_bad_records(BfFlatFile *f, int64_t *n)
-{
-	f->bad.count = n;
 }

@@ -10,7 +10,8 @@
 #include "base/ascii.h"
 #include "base/civil.h"
 
-#define SEPARATOR_HINT "Set option \"decimal_separator\" to '.' or ','."
+#define SEPARATOR_HINT \
+	"Set option \"decimal_separator\" of the column or of the table to '.' or ','."
 #define DIGITS_MAX 18
 #define MICROS INT64_C(1000000)
 
@@ -51,27 +52,41 @@ shortcut_of(const BfFlatColumn *c)
 	return f->type.kind == BF_KIND_STRING && f->doc == NULL ? BFI_AS_TEXT : BFI_AS_OTHER;
 }
 
+static BfFlatSpelling
+first_known(BfFlatSpelling a, BfFlatSpelling b)
+{
+	return (BfFlatSpelling){a.decimal_separator != 0 ? a.decimal_separator : b.decimal_separator,
+							a.date_order != BF_DATES_UNORDERED ? a.date_order : b.date_order};
+}
+
 BfStatus
 bfi_flat_column_init(BfArena *a, const BfFlatOptions *options, const BfFlatColumn *of_table,
 					 BfiFlatValues *v, BfiFlatColumn *c, BfError *err)
 {
-	*c = (BfiFlatColumn){.put = {.field = &of_table->field,
-								 .member = &c->member,
-								 .source = &v->source,
-								 .arena = a,
-								 .zones = &v->zones,
-								 .quotes = of_table->member.may_quote},
-						 .member = of_table->member,
-						 .cell = -1,
-						 .literal = &of_table->literal,
-						 .is_inferred = of_table->is_inferred,
-						 .may_have_total = (!options->lines.has_last || options->lines.last > 0) &&
-										   (of_table->is_inferred ||
-											(of_table->was_inferred && options->usual.is_known)),
-						 .options = options,
-						 .shortcut = shortcut_of(of_table),
-						 .separator = options->decimal_separator};
-	c->member.date_order = options->date_order;
+	const bool is_inferred_number = of_table->is_inferred && bfi_wants_number(&of_table->field);
+
+	*c = (BfiFlatColumn){
+		.put = {.field = &of_table->field,
+				.member = &c->member,
+				.source = &v->source,
+				.arena = a,
+				.zones = &v->zones,
+				.quotes = of_table->member.may_quote},
+		.member = of_table->member,
+		.cell = -1,
+		.literal = &of_table->literal,
+		.is_inferred = of_table->is_inferred,
+		.is_inferred_number = is_inferred_number,
+		.may_have_total =
+			(!options->lines.has_last || options->lines.last > 0) &&
+			(is_inferred_number || (of_table->was_inferred && options->usual.is_known)),
+		.options = options,
+		.shortcut = shortcut_of(of_table),
+		.given = first_known(of_table->given,
+							 (BfFlatSpelling){options->decimal_separator, options->date_order})};
+	c->usual = first_known(c->given, first_known(of_table->usual, options->usual.spelling));
+	c->separator = c->given.decimal_separator;
+	c->member.date_order = c->given.date_order;
 	return c->member.path != NULL ? bfi_path_parse(a, c->member.path, &c->put.path, err) : BF_OK;
 }
 
@@ -153,29 +168,31 @@ bfi_flat_column_learn(BfiFlatColumn *c, const BfiLayout *layout, BfError *err)
 void
 bfi_flat_columns_assume(BfiFlatColumn *columns, int32_t n, const BfiLayout *layout)
 {
-	BfFlatUsual usual;
+	bool keeps_separators = true, keeps_orders = true, expects_comma = false;
 
-	if (n == 0 || !layout->is_usual)
+	if (!layout->is_usual)
 		return;
-	usual = columns->options->usual;
 	for (const BfiFlatColumn *c = columns; c < columns + n; c++)
 	{
-		if ((c->separator != 0 && c->separator != usual.decimal_separator) ||
-			(layout->has_comma && usual.decimal_separator == '.'))
-			usual.decimal_separator = 0;
-		if (c->member.date_order != BF_DATES_UNORDERED && c->member.date_order != usual.date_order)
-			usual.date_order = BF_DATES_UNORDERED;
+		keeps_separators &= c->separator == 0 || c->usual.decimal_separator == 0 ||
+							c->separator == c->usual.decimal_separator;
+		keeps_orders &= c->member.date_order == BF_DATES_UNORDERED ||
+						c->usual.date_order == BF_DATES_UNORDERED ||
+						c->member.date_order == c->usual.date_order;
+		expects_comma |= c->usual.decimal_separator == ',';
 	}
+	keeps_separators &= expects_comma || !layout->has_comma;
 	for (BfiFlatColumn *c = columns; c < columns + n; c++)
 	{
-		if (c->member.date_order == BF_DATES_UNORDERED)
-			c->member.date_order = usual.date_order;
-		if (!c->in_file || c->separator != 0 || usual.decimal_separator == 0)
+		if (keeps_orders && c->member.date_order == BF_DATES_UNORDERED)
+			c->member.date_order = c->usual.date_order;
+		if (!keeps_separators || !c->in_file || c->separator != 0 ||
+			c->usual.decimal_separator == 0)
 			continue;
 		c->doubts_point = false;
-		c->has_usual_separator = usual.decimal_separator == '.';
+		c->has_usual_separator = !expects_comma;
 		c->point = c->has_usual_separator ? point_of(c, layout) : BF_POINT_SETTLED;
-		c->separator = usual.decimal_separator;
+		c->separator = c->usual.decimal_separator;
 	}
 }
 
@@ -202,12 +219,13 @@ refuse(const BfiFlatColumn *c, BfView text, const char *what, const char *hint, 
 static BfStatus
 refuse_order(const BfiFlatColumn *c, BfView text, BfError *err)
 {
-	values_of(c)->is_ambiguous = c->options->date_order == BF_DATES_UNORDERED;
+	values_of(c)->is_ambiguous = c->given.date_order == BF_DATES_UNORDERED;
 	return refuse(c, text,
 				  c->member.date_order == BF_DATES_UNORDERED
 					  ? "can have the day or the month first"
 					  : "has day and month in another order than its column",
-				  "Set option \"date_order\" to 'dmy' or 'mdy'.", err);
+				  "Set option \"date_order\" of the column or of the table to 'dmy' or 'mdy'.",
+				  err);
 }
 
 static BfStatus
@@ -277,6 +295,9 @@ hint_for_spelling(const BfiFlatColumn *c, BfView text)
 		return "Set option \"date_format\" to a pattern such as 'DD/MM/YY', or declare the column "
 			   "as "
 			   "text.";
+	if (c->is_inferred)
+		return "The column's type was inferred from the first rows. Change it with ALTER FOREIGN "
+			   "TABLE, or add the value to option \"null_words\".";
 	return is_csv
 			   ? "Declare the column as text, or set option \"null_words\" or \"bad_records\". The "
 				 "options \"skip_last_lines\" and \"header\" skip footnotes and a second line of "
@@ -284,15 +305,27 @@ hint_for_spelling(const BfiFlatColumn *c, BfView text)
 			   : "Declare the column as text or jsonb, or set option \"bad_records\".";
 }
 
+/* A value that only contradicts an inferred type is no bad record. Had the inference seen it, the
+ * column would have another type. */
+static BfStatus
+blame_type(const BfiFlatColumn *c, BfStatus status, BfError *err)
+{
+	if (!c->is_inferred || c->options->bad_records == BF_BAD_ERROR)
+		return status;
+	values_of(c)->is_ambiguous = true;
+	return bfi_hinted(err,
+					  "Option \"bad_records\" does not apply to an inferred type. Change the "
+					  "column's type with ALTER FOREIGN TABLE. If the type is right, confirm it "
+					  "with ALTER COLUMN ... OPTIONS (DROP inferred).");
+}
+
 /* The decoder's hints name options of topics, and its types are Iceberg's. */
 static BfStatus
-explain(BfiFlatColumn *c, int32_t row, BfError *err)
+explain(const BfiFlatColumn *c, BfError *err)
 {
 	const BfKind kind = c->put.field->type.kind;
 	const BfView text = text_of(c);
 
-	if (fits_with(c, BF_DATES_DMY, row) || fits_with(c, BF_DATES_MDY, row))
-		return refuse_order(c, text, err);
 	if (kind >= BF_KIND_INT16 && kind <= BF_KIND_INT64 && text.len > 0 &&
 		bfi_json_number(text) == text.len)
 		return refuse(c, text,
@@ -352,7 +385,7 @@ respell_dates(const BfiFlatColumn *c, BfView *value, BfError *err)
 static BfStatus
 check_not_code(const BfiFlatColumn *c, BfView text, BfError *err)
 {
-	if (!c->is_inferred || !bfi_number_is_code(text))
+	if (!c->is_inferred_number || !bfi_number_is_code(text))
 		return BF_OK;
 	values_of(c)->is_ambiguous = true;
 	return refuse(c, text, "looks like a code, but the column was inferred to be a number",
@@ -381,21 +414,31 @@ put_checked(BfiFlatColumn *c, int32_t row, BfError *err)
 	BfiFlatValues *v = values_of(c);
 
 	v->doubts_unit = false;
-	if (c->is_inferred && c->node != NULL && c->node->kind == BF_JSON_STRING)
+	if (c->is_inferred_number && c->node != NULL && c->node->kind == BF_JSON_STRING)
 		BF_TRY(check_not_code(c, text_of(c), err));
 	if (put(c, row, err) != BF_OK)
-		return err->code == BF_ERR_CORRUPT ? explain(c, row, err) : err->code;
+	{
+		if (err->code != BF_ERR_CORRUPT)
+			return err->code;
+		if (fits_with(c, BF_DATES_DMY, row) || fits_with(c, BF_DATES_MDY, row))
+			return refuse_order(c, text_of(c), err);
+		return blame_type(c, explain(c, err), err);
+	}
 	if (c->node != NULL && is_respelled(c) && text_of(c).len > 0)
 		return bfi_literal_visit(c, c->literal, respell_part_of_member,
 								 &c->put.vector->data.view[row], err);
 	if (c->put.field->type.kind == BF_KIND_DATE &&
 		bfi_has_time_of_day(text_of(c),
 							(BfiTimeRules){.zones = &v->zones, .order = c->member.date_order}))
-		return refuse(c, text_of(c), "has a time of day", "Declare the column as timestamp.", err);
+		return blame_type(
+			c, refuse(c, text_of(c), "has a time of day", "Declare the column as timestamp.", err),
+			err);
 	if (!v->doubts_unit)
 		return BF_OK;
-	return refuse(c, text_of(c), "is a number that is unlikely to count milliseconds",
-				  "Set the column option \"unit\" to 's', 'ms', 'us' or 'ns'.", err);
+	return blame_type(c,
+					  refuse(c, text_of(c), "is a number that is unlikely to count milliseconds",
+							 "Set the column option \"unit\" to 's', 'ms', 'us' or 'ns'.", err),
+					  err);
 }
 
 static BfStatus
@@ -449,7 +492,7 @@ bfi_flat_put_member(BfiFlatColumn *c, int32_t row, BfError *err)
 static BfStatus
 ask_separator(const BfiFlatColumn *c, BfView text, const char *what, BfError *err)
 {
-	values_of(c)->is_ambiguous = c->options->decimal_separator == 0;
+	values_of(c)->is_ambiguous = c->given.decimal_separator == 0;
 	return refuse(c, text, what, SEPARATOR_HINT, err);
 }
 
@@ -589,7 +632,7 @@ put_plain_number(const BfiFlatColumn *c, BfView text, int32_t row)
 	int64_t n = 0;
 
 	if (first == end || end - first > DIGITS_MAX ||
-		(*first == '0' && c->is_inferred && end - first > 1 && bf_ascii_digit(first[1])))
+		(*first == '0' && c->is_inferred_number && end - first > 1 && bf_ascii_digit(first[1])))
 		return false;
 	for (const uint8_t *p = first; p < end; p++)
 		if (bf_ascii_digit(*p))

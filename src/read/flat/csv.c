@@ -11,6 +11,8 @@
 	"Set option \"escape\" to '\\' if backslashes escape quotes, or option \"quote\" to '' if " \
 	"quotes are ordinary characters. Also check the options \"delimiter\" and \"bad_records\"."
 
+#define JSON_HINT "Set option \"format\" to 'json'."
+
 #define LINES_HINT                                                                      \
 	"The value has several lines. Look for a misplaced quote, or set option \"quote\" " \
 	"to '' if quotes are ordinary characters."
@@ -116,14 +118,46 @@ bind_by_position(BfFlatFile *f, BfError *err)
 	return bfi_input_blame(&f->in, l->n_sample > 0 ? l->sample->start : f->in.pos, err);
 }
 
+/* Does the text begin with an object that has a name, perhaps inside an array? */
+static bool
+is_like_json(const BfiTextInput *in)
+{
+	const uint8_t *p = in->pos;
+
+	while (p < in->end && (*p == '[' || bf_ascii_space(*p)))
+		p++;
+	if (*p++ != '{')
+		return false;
+	while (p < in->end && bf_ascii_space(*p))
+		p++;
+	return *p == '"';
+}
+
+/* Options or declared columns can read JSON's lines as text on purpose. */
+static BfStatus
+find_layout(BfFlatFile *f, BfError *err)
+{
+	const BfFlatOptions *o = f->table.options;
+	const bool is_json = is_like_json(&f->in);
+
+	if (is_json && f->table.n_columns == 0 && o->delimiter == 0 && o->header == BF_HEADER_AUTO &&
+		!o->lines.has_first)
+		return bfi_input_fail(&f->in, f->in.pos, "the file has JSON objects, and no CSV", JSON_HINT,
+							  err);
+	if (bfi_layout_find(f->arena, &f->in, &f->table, &f->layout, err) == BF_OK)
+		return BF_OK;
+	return is_json && err->code == BF_ERR_VALUE ? bfi_hinted(err, JSON_HINT) : err->code;
+}
+
 BfStatus
 bfi_csv_open(BfFlatFile *f, BfError *err)
 {
 	f->totals.offset = -1;
 	BF_NEW_RAW(f->arena, f->record.cells, BFI_CELLS_MAX, err);
-	BF_TRY(bfi_layout_find(f->arena, &f->in, &f->table, &f->layout, err));
+	BF_TRY(find_layout(f, err));
 	if (f->layout.n_cells == 0)
 		return BF_OK;
+	f->before = f->layout.header.ptr == NULL && f->layout.n_cells == 1 ? '\n' : 0;
 	BF_TRY(f->layout.by_position ? bind_by_position(f, err) : bind_by_name(f, err));
 	for (BfiFlatColumn *c = f->columns; c < f->columns + f->table.n_columns; c++)
 	{
@@ -168,7 +202,8 @@ refuse_width(BfFlatFile *f, BfError *err)
 			"'skip'.";
 	else
 		err->hint = "A value that contains the delimiter needs quotes. Check the options "
-					"\"delimiter\", \"skip_lines\" and \"skip_last_lines\", or set \"bad_records\" "
+					"\"delimiter\", \"quote\", \"skip_lines\" and \"skip_last_lines\", or set "
+					"\"bad_records\" "
 					"to 'skip'.";
 	return bfi_record_blame(f, r->start, r->start, err);
 }
@@ -213,17 +248,70 @@ repeats_header(const BfiLayout *l, const BfiRecord *r)
 		   memcmp(r->end - l->header.len, l->header.ptr, l->header.len) == 0;
 }
 
+/* Returns whether an empty line of the rows' width is a row. */
+static bool
+keeps_empty_row(const BfFlatFile *f)
+{
+	if (!f->table.options->keeps_empty_rows)
+		bfi_leave_out(f, BF_LEFT_EMPTY, bfi_input_offset(&f->in, f->record.start), 1, NULL);
+	return f->table.options->keeps_empty_rows;
+}
+
+/* In a single column, COPY writes NULL as an empty line. Passes the line ends at the input's
+ * position, and returns true at an empty line that has become the record. */
+static bool
+take_empty_line(BfFlatFile *f)
+{
+	BfiTextInput *in = &f->in;
+	BfiRecord *r = &f->record;
+
+	while (in->pos < in->end && (*in->pos == '\n' || *in->pos == '\r'))
+	{
+		const bool is_empty = f->before == '\n' || (f->before == '\r' && *in->pos == '\r');
+
+		r->start = r->end = in->pos;
+		f->before = *in->pos++;
+		if (is_empty && keeps_empty_row(f))
+		{
+			r->n = 1;
+			r->cells[0] = (BfiCell){.ptr = r->start};
+			return true;
+		}
+	}
+	f->before = in->pos < in->end ? 0 : f->before;
+	return false;
+}
+
+/* Counts the record if it is left out. A header that sorting has moved down is no repetition. */
+static inline bool
+is_row(const BfFlatFile *f)
+{
+	const BfiRecord *r = &f->record;
+	const BfiLayout *l = &f->layout;
+
+	if (bfi_record_is_empty(r))
+		return r->n == l->n_cells && (*r->start != l->dialect.comment || *r->start == 0) &&
+			   keeps_empty_row(f);
+	if (!repeats_header(l, r))
+		return true;
+	if (bfi_input_offset(&f->in, r->start) != l->header_offset)
+		bfi_leave_out(f, BF_LEFT_HEADER, bfi_input_offset(&f->in, r->start), 1, NULL);
+	return false;
+}
+
 BfStatus
 bfi_csv_next(BfFlatFile *f, bool *found, BfError *err)
 {
 	BfiTextInput *in = &f->in;
 	BfiRecord *r = &f->record;
 
-	*found = false;
 	do
 	{
 		BfiSplit result;
 
+		*found = f->layout.n_cells == 1 && take_empty_line(f);
+		if (*found)
+			return BF_OK;
 		r->start = in->pos = bfi_skip_line_ends(in->pos, in->end);
 		if (in->pos == in->end)
 			return BF_OK;
@@ -233,7 +321,7 @@ bfi_csv_next(BfFlatFile *f, bool *found, BfError *err)
 					   ? BF_OK
 					   : refuse_grammar(f, result, err);
 		in->pos = r->end;
-	} while (bfi_record_is_empty(r) || repeats_header(&f->layout, r));
+	} while (!is_row(f));
 	if (!bfi_layout_fits(&f->layout, in->options, r))
 		return refuse_width(f, err);
 	/* This is no bad record, since the rows below it would be misread. */

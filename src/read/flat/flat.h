@@ -10,6 +10,7 @@
 #ifndef BF_READ_FLAT_FLAT_H
 #define BF_READ_FLAT_FLAT_H
 
+#include "base/notices.h"
 #include "read/reader.h"
 #include "read/value/decode.h"
 #include "io/source.h"
@@ -33,6 +34,13 @@ typedef struct BfFlatLines
 	uint8_t comment; /* character that begins a comment line; 0 for none */
 } BfFlatLines;
 
+/* How a column's numbers and dates are written. A member is 0 if that is not known. */
+typedef struct BfFlatSpelling
+{
+	uint8_t decimal_separator;
+	BfDateOrder date_order;
+} BfFlatSpelling;
+
 /* The CSV layout that a table's files shared at its creation. A member is 0 if they disagreed. It
  * resolves ambiguities in a file that agrees with it, and is ignored for other files. */
 typedef struct BfFlatUsual
@@ -42,8 +50,8 @@ typedef struct BfFlatUsual
 	bool is_known;
 	uint8_t delimiter;
 	BfFlatHeader header;
-	uint8_t decimal_separator;
-	BfDateOrder date_order;
+	int32_t n_title_lines;
+	BfFlatSpelling spelling; /* of all columns, in a table of release 0.5 */
 } BfFlatUsual;
 
 typedef struct BfFlatOptions
@@ -70,11 +78,14 @@ typedef struct BfFlatOptions
 	/* Maps two-byte characters to Unicode, indexed by 256 * (first - 128) + second. NULL for a
 	 * single-byte encoding. */
 	const uint16_t *code_pairs;
-	bool checks_text;	  /* invalid UTF-8 is an error; otherwise it is passed on */
-	bool replaces_text;	  /* invalid UTF-8 that is passed on will become U+FFFD */
-	bool allows_missing;  /* records may lack columns */
-	bool allows_narrow;	  /* a whole file may lack columns */
-	const char *zone_dir; /* directory of time zone files, as in BfValueSpec */
+	bool checks_text;	 /* invalid UTF-8 is an error; otherwise it is passed on */
+	bool replaces_text;	 /* invalid UTF-8 that is passed on will become U+FFFD */
+	bool allows_missing; /* records may lack columns */
+	bool allows_narrow;	 /* a whole file may lack columns */
+	bool needs_names; /* a header without the columns' names is an error, even with option header */
+	bool keeps_empty_rows; /* a line whose fields are all empty is a row */
+	bool trusts_titles;	   /* a line above the header that can be a row is a title, and no error */
+	const char *zone_dir;  /* directory of time zone files, as in BfValueSpec */
 	uint32_t record_bytes_max;
 	int64_t chunk_bytes;
 } BfFlatOptions;
@@ -108,9 +119,12 @@ typedef struct BfFlatColumn
 	BfValueMember member; /* how the value is found; without a path, by the field's name */
 	bool in_path; /* a key=value directory gives its value, so the file may lack the column */
 	BfFlatLiteral literal;
-	bool is_inferred;  /* the column's numeric type was inferred, not declared by a user */
-	bool was_inferred; /* the column's type was inferred, even if a user has changed it since */
-	bool is_reason;	   /* the column shows why a record is bad, and is in no file */
+	int32_t number;		  /* the caller's own number for the column */
+	BfFlatSpelling given; /* the column's options that a user has set; they hold for all files */
+	BfFlatSpelling usual; /* the column's inferred options; BfFlatUsual says when they hold */
+	bool is_inferred;	  /* the column's type was inferred, not declared by a user */
+	bool was_inferred;	  /* a numeric type was inferred, even if a user has changed it since */
+	bool is_reason;		  /* the column shows why a record is bad, and is in no file */
 } BfFlatColumn;
 
 typedef struct BfFlatTable
@@ -143,9 +157,9 @@ extern BfStatus bf_flat_open(BfArena *a, BfSource *source, BfFlatTable table, Bf
 extern bool bf_flat_has(const BfFlatFile *f, int32_t column);
 /* True if it is an error for the file to lack a column of the table. */
 extern bool bf_flat_needs_columns(const BfFlatFile *f);
-/* True if a line is skipped as a title although it could be read as a row. `note` then names the
- * line. */
-extern bool bf_flat_doubts_title(const BfFlatFile *f, BfError *note);
+/* True if the first JSON objects lack a column but have a member that no column reads, as after a
+ * rename. `note` then names both. */
+extern bool bf_flat_doubts_members(const BfFlatFile *f, BfError *note);
 
 /* Whether reading a column relies on the guess that the point in 1.234 is a decimal point. */
 typedef enum BfFlatPoint
@@ -170,8 +184,50 @@ extern void bf_flat_doubt_point(BfFlatFile *f);
 extern BfStatus
 bf_flat_reader(BfFlatFile *f, const BfProjection *projection, const int32_t *columns,
 			   BfFlatPiece piece, BfReader **out, BfError *err) BF_MUST_CHECK;
-/* Makes the file's reader add the number of bad records to *n. */
-extern void bf_flat_count_bad_records(BfFlatFile *f, int64_t *n);
+
+/* The reasons why a line gives no row, with the most serious one first. Comments, lines that an
+ * option skips by their place, and empty lines of another width than the rows do not count. */
+typedef enum BfLeftOutKind
+{
+	BF_LEFT_BAD,
+	BF_LEFT_FITTING_TITLE,
+	BF_LEFT_EMPTY,
+	BF_LEFT_TITLE,
+	BF_LEFT_HEADER,
+	BF_LEFT_KINDS
+} BfLeftOutKind;
+
+/* The lines that readers have left out. The struct starts zeroed, and has no pointer, so that
+ * processes can share it. */
+typedef struct BfLeftOut
+{
+	int64_t n_lines[BF_LEFT_KINDS];
+	/* The first line of the most serious kind. */
+	struct
+	{
+		int64_t file; /* BfFlatCounters.file */
+		int64_t offset;
+		char column[BF_ERROR_COLUMN_MAX];
+		char text[BF_ERROR_TEXT_MAX];
+	} first;
+} BfLeftOut;
+
+/* What a file's reader adds to. The pointers are borrowed, and may be NULL. */
+typedef struct BfFlatCounters
+{
+	int64_t *n_bad_records;
+	BfLeftOut *left_out;
+	int64_t file; /* the file's position among the table's files */
+} BfFlatCounters;
+
+/* Sets the counters of a file. Call it before bf_flat_reader(). */
+extern void bf_flat_count_in(BfFlatFile *f, BfFlatCounters counters);
+extern void bf_left_out_add(BfLeftOut *to, const BfLeftOut *from);
+extern int64_t bf_left_out_count(const BfLeftOut *l);
+/* Adds the notice about at least one line that was left out. `file` is the one of l->first, and is
+ * read again up to that line. */
+extern void bf_left_out_tell(const BfLeftOut *l, BfFileRef file, const BfFlatOptions *options,
+							 const char *table, BfNotices *out);
 
 #define BF_FLAT_VALUE_BYTES 68
 #define BF_FLAT_LIST_BYTES 48
@@ -181,6 +237,9 @@ typedef struct BfFlatObstacles
 {
 	int64_t n_values; /* count of numbers and dates, also in spellings that need an option */
 	int64_t n_words;
+	/* The different words, unless `has_codes`: there are many, or one has several digits. */
+	char words[BF_FLAT_LIST_BYTES];
+	bool has_codes;
 	/*
 	 * A value that made the column text, formatted for a message after a blank; or "". The first
 	 * value that no option would help with is preferred.
@@ -202,11 +261,22 @@ typedef struct BfFlatObstacles
 /* Common date patterns that need the option date_format, terminated by NULL. */
 extern const char *const bf_flat_date_formats[];
 
-typedef struct BfFlatSpelling
+/* What a column's values show about their spelling. */
+typedef enum BfFlatReading
 {
-	int64_t column; /* hash of the column's name */
-	bool has_comma;
-} BfFlatSpelling;
+	BF_READS_POINT = 1 << 0, /* a number is valid only with a decimal point */
+	BF_READS_COMMA = 1 << 1,
+	BF_READS_EITHER_POINT = 1 << 2, /* as 1.234 */
+	BF_READS_EITHER_COMMA = 1 << 3,
+	BF_READS_DAY_FIRST = 1 << 4, /* a date is valid only with the day first */
+	BF_READS_MONTH_FIRST = 1 << 5,
+	BF_READS_EITHER_FIRST = 1 << 6,
+	/* The characters inside the dates that do not begin with the year. */
+	BF_READS_SLASHES = 1 << 7,
+	BF_READS_POINTS = 1 << 8,
+	BF_READS_HYPHENS = 1 << 9,
+	BF_READS_OF_NUMBERS = (1 << 4) - 1
+} BfFlatReading;
 
 /* The schema and layout that were inferred from a file's first records. */
 typedef struct BfFlatGuess
@@ -215,6 +285,7 @@ typedef struct BfFlatGuess
 	 * TIME, TIMESTAMP, TIMESTAMPTZ, UUID, STRING or JSON. */
 	BfSchema schema;
 	BfFlatObstacles *obstacles; /* for each field, why it was inferred as text */
+	uint32_t *readings;			/* for each field or declared column, BfFlatReading bits */
 	bool is_partial;			/* the file has more records than were sampled */
 	/* Results for CSV files. */
 	/* The detected delimiter; a line feed for a single column, 0 for an empty file. */
@@ -225,13 +296,8 @@ typedef struct BfFlatGuess
 	bool doubts_header;		  /* the first record is taken as the header, on weak evidence */
 	bool has_second_header;	  /* the first record of data seems to continue the header */
 	bool has_blank_delimiter; /* the only column seems to hold numbers separated by blanks */
-	bool has_point;			  /* some number is valid only with a decimal point */
-	bool has_comma;
-	BfFlatSpelling *spellings; /* the columns that have a decimal comma or a value like 1.234 */
-	int32_t n_spellings;
-	bool has_day_first; /* some date is valid only with the day first */
-	bool has_month_first;
-	bool has_either_first;
+	bool has_single_quotes;	  /* all values of a column stand between single quotes */
+	bool is_by_position;	  /* no header has the names of the table's columns */
 	/* Results for JSON files. */
 	const char *array_name; /* path of an array that may hold the rows, quoted for SQL; or NULL */
 	bool *has_column;		/* for each declared column, whether the file has it */

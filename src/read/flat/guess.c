@@ -27,10 +27,8 @@ typedef struct Seen
 	 */
 	char groups[BF_FLAT_VALUE_BYTES];
 	uint8_t groups_separator; /* with which they would be a number; 0: the option does not help */
-	bool has_point, has_comma, has_day_first, has_month_first, has_either_first;
-	bool may_have_point; /* as 1.234 may */
-	BfType unformatted;	 /* without the option date_format */
-	int64_t first_word;	 /* the number of its record, from 1; 0: there is none */
+	BfType unformatted;		  /* without the option date_format */
+	int64_t first_word;		  /* the number of its record, from 1; 0: there is none */
 	int64_t last_word;
 } Seen;
 
@@ -180,38 +178,6 @@ finish_column(const Guesser *g, int32_t i)
 
 /* ---- CSV ---- */
 
-/* A number or a date that has only one reading. Groups alone say nothing about other columns. */
-static void
-note_reading(BfView text, bool is_date, Seen *seen)
-{
-	const BfDateOrder order = is_date ? bfi_date_order(text) : BF_DATES_UNORDERED;
-	const uint8_t separator = is_date ? 0 : bfi_number_separator(text);
-	const bool has_point = !is_date && memchr(text.ptr, '.', text.len) != NULL;
-
-	seen->has_point |= separator == '.' && has_point;
-	seen->has_comma |= separator == ',' && memchr(text.ptr, ',', text.len) != NULL;
-	seen->may_have_point |= separator == 0 && has_point;
-	seen->has_day_first |= order == BF_DATES_DMY;
-	seen->has_month_first |= order == BF_DATES_MDY;
-	if (is_date && !seen->has_either_first && order == BF_DATES_UNORDERED &&
-		bfi_date_needs_order(text))
-		seen->has_either_first = bfi_date_is_ambiguous(text);
-}
-
-static void
-add_readings(BfFlatGuess *out, const char *name, const Seen *seen)
-{
-	if (seen->has_comma || seen->may_have_point)
-		out->spellings[out->n_spellings++] = (BfFlatSpelling){
-			bfi_name_hash((BfView){(const uint8_t *) name, (uint32_t) strlen(name)}),
-			seen->has_comma};
-	out->has_point |= seen->has_point;
-	out->has_comma |= seen->has_comma;
-	out->has_day_first |= seen->has_day_first;
-	out->has_month_first |= seen->has_month_first;
-	out->has_either_first |= seen->has_either_first;
-}
-
 /* Four groups between points, as in an IP address. */
 static bool
 may_be_address(BfView text)
@@ -263,7 +229,7 @@ add_cell(const Guesser *g, int32_t i, BfView cell)
 	if (kind == BF_KIND_DECIMAL)
 		note_groups(g, text, seen);
 	if (kind == BF_KIND_DECIMAL || is_time(kind))
-		note_reading(text, is_time(kind), seen);
+		g->out->readings[i] |= bfi_readings_of(text, is_time(kind));
 	if (kind == BF_KIND_STRING && bf_ascii_letter(text.ptr[text.len - 1]) &&
 		bfi_number_text(text, number) && bf_ascii_letter(number[number[0] == '-']))
 		seen->not_finite = true;
@@ -298,9 +264,10 @@ survey_record(Guesser *g, BfError *err)
 
 		if (c->in_file && c->cell < f->record.n &&
 			(c->shortcut == BFI_AS_NUMBER || c->shortcut == BFI_AS_TIME))
-			note_reading(bfi_number_unwrap(g->options->number_symbols,
-										   bfi_cell_trimmed(&f->record.cells[c->cell]), room),
-						 c->shortcut == BFI_AS_TIME, &g->seen[c - f->columns]);
+			g->out->readings[c - f->columns] |= bfi_readings_of(
+				bfi_number_unwrap(g->options->number_symbols,
+								  bfi_cell_trimmed(&f->record.cells[c->cell]), room),
+				c->shortcut == BFI_AS_TIME);
 	}
 	return BF_OK;
 }
@@ -371,6 +338,30 @@ has_blank_delimiter(const BfiLayout *l)
 	return l->n_cells == 1 && n_numbers > 1 && 2 * n_numbers > n_words;
 }
 
+/* Does a column have values, and all of them between single quotes? */
+static bool
+has_single_quotes(const BfiLayout *l)
+{
+	for (int32_t i = 0; i < l->n_cells && l->dialect.quote != '\''; i++)
+	{
+		const BfiRecord *r = l->sample;
+		int32_t n = 0;
+
+		for (; r < l->sample + l->n_sample; r++)
+		{
+			const BfView text = i < r->n ? bfi_cell_trimmed(&r->cells[i]) : (BfView){0};
+
+			if (text.len > 1 && text.ptr[0] == '\'' && text.ptr[text.len - 1] == '\'')
+				n++;
+			else if (text.len > 0 && !bfi_is_null_word(text))
+				break;
+		}
+		if (r == l->sample + l->n_sample && n > 0)
+			return true;
+	}
+	return false;
+}
+
 /* A line that no delimiter splits into few enough fields is taken for one cell. */
 static bool
 has_too_many_names(const BfiLayout *l)
@@ -401,8 +392,7 @@ finish_csv(const Guesser *g, BfError *err)
 			continue;
 		if (f.name[0] == '\0')
 			BF_TRY_PTR(g->arena, f.name, bf_arena_printf(g->arena, "column_%d", i + 1), err);
-		if (f.type.kind != BF_KIND_STRING)
-			add_readings(g->out, f.name, &g->seen[i]);
+		g->out->readings[s->n_fields] = g->out->readings[i];
 		g->out->obstacles[s->n_fields] = g->out->obstacles[i];
 		s->fields[s->n_fields++] = f;
 	}
@@ -555,6 +545,7 @@ survey_object(Guesser *g, BfError *err)
 
 		BF_TRY(bfi_json_find_member(f, c, err));
 		g->out->has_column[i] |= c->node != NULL;
+		g->out->readings[i] |= bfi_json_readings(f, c);
 		g->out->has_year[i] |=
 			c->node != NULL && c->node->kind == BF_JSON_NUMBER &&
 			c->put.field->type.kind == BF_KIND_DATE && c->member.unit == BF_UNIT_NONE &&
@@ -596,6 +587,17 @@ visit_records(Guesser *g, int64_t bytes, RecordVisitor visit, BfError *err)
 	return BF_OK;
 }
 
+/* A query can miss a header that has few names. */
+static bool
+has_names(const BfiLayout *l)
+{
+	int32_t n = 0;
+
+	for (int32_t i = 0; i < l->n_cells; i++)
+		n += l->names[i][0] != '\0';
+	return 2 * n > l->n_cells;
+}
+
 /* While the layout's sample is valid. */
 static Guesser
 begin(BfFlatFile *f, BfFlatGuess *out)
@@ -609,6 +611,8 @@ begin(BfFlatFile *f, BfFlatGuess *out)
 		.has_header = has_header,
 		.n_title_lines = l->n_title_lines,
 		.doubts_header = l->doubts_header,
+		.has_single_quotes = has_single_quotes(l),
+		.is_by_position = f->table.n_columns > 0 ? l->by_position : !has_names(l),
 		.has_blank_delimiter = o->delimiter == 0 && has_blank_delimiter(l),
 		.has_second_header = has_header && (begins_with_units(o, l) || begins_with_years(l)),
 		.lacks_header = o->header == BF_HEADER_AUTO && l->n_cells > 0 && !has_header};
@@ -635,7 +639,7 @@ bf_flat_guess(BfArena *a, BfSource *source, const BfFlatOptions *options, int64_
 	n = options->json ? BFI_COLUMNS_MAX : f->layout.n_cells;
 	BF_NEW(a, out->schema.fields, n, err);
 	BF_NEW(a, out->obstacles, n, err);
-	BF_NEW(a, out->spellings, n, err);
+	BF_NEW(a, out->readings, n, err);
 	BF_NEW(a, g.seen, n, err);
 	bf_map_init(&g.numbers, a, 0);
 	BF_TRY(visit_records(&g, bytes, options->json ? add_object : add_record, err));
@@ -644,17 +648,32 @@ bf_flat_guess(BfArena *a, BfSource *source, const BfFlatOptions *options, int64_
 	return options->json ? BF_OK : finish_csv(&g, err);
 }
 
+/* What the file's first records have shown about money, and about dates inside other values. */
+static uint32_t
+readings_inside(const BfiFlatColumn *c)
+{
+	const BfDateOrder order = c->member.date_order;
+
+	if (c->shortcut != BFI_AS_OTHER)
+		return 0;
+	return (c->separator == '.'	  ? BF_READS_POINT
+			: c->separator == ',' ? BF_READS_COMMA
+								  : 0U) |
+		   (order == BF_DATES_DMY	? BF_READS_DAY_FIRST
+			: order == BF_DATES_MDY ? BF_READS_MONTH_FIRST
+									: 0U);
+}
+
 BfStatus
 bf_flat_survey(BfFlatFile *f, int64_t bytes, BfFlatGuess *out, BfError *err)
 {
 	Guesser g = begin(f, out);
 
-	BF_NEW(f->arena, g.seen, f->table.n_columns, err);
-	BF_NEW(f->arena, out->spellings, f->table.n_columns, err);
+	BF_NEW(f->arena, out->readings, f->table.n_columns, err);
 	BF_NEW(f->arena, out->has_column, f->table.n_columns, err);
 	BF_NEW(f->arena, out->has_year, f->table.n_columns, err);
 	BF_TRY(visit_records(&g, bytes, g.options->json ? survey_object : survey_record, err));
 	for (int32_t i = 0; i < f->table.n_columns; i++)
-		add_readings(out, f->table.columns[i].field.name, &g.seen[i]);
+		out->readings[i] |= readings_inside(&f->columns[i]);
 	return BF_OK;
 }

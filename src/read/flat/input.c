@@ -14,8 +14,6 @@
 #define COUNTING_BYTES ((size_t) 512 << 10)
 /* For what has no character. It is no UTF-8, so option invalid_text decides. */
 #define NO_CHARACTER 0xff
-/* So many characters are no chance, even before the end of a file, or in an encoding with pairs. */
-#define UTF8_CHARACTERS_SURE 8
 
 static const struct
 {
@@ -94,46 +92,29 @@ from_code_page(const BfiTextInput *in, BfCursor *c, uint8_t *to)
 	return to;
 }
 
-/* After a letter of ASCII, UTF-8 has a Latin letter, an accent or a sign. Other pairs of bytes
- * there are a word's last letter and a sign in a code page, such as a capital E acute and a quote.
- */
 static bool
-may_follow_letter(uint8_t lead)
+is_ascii(const BfBuffer *b)
 {
-	return lead <= 0xc8 || lead == 0xcc || lead == 0xe1 || lead == 0xe2;
+	uint8_t all = 0;
+
+	for (size_t i = 0; i < b->len; i++)
+		all |= b->data[i];
+	return all < 0x80;
 }
 
-/* Three bytes of a character are much less likely to be chance than two. */
-static void
-count_like_utf8(BfiTextInput *in, const uint8_t *p, const uint8_t *end)
-{
-	for (; p < end && in->n_like_utf8 >= 0; in->after_letter = bf_ascii_letter(*p++))
-		if (in->utf8_rest > 0 ? *p >> 6 != 2 : *p >= 0x80 && (*p < 0xc2 || *p > 0xf4))
-			in->n_like_utf8 = -1;
-		else if (in->utf8_rest > 0)
-			in->utf8_rest--;
-		else if (*p >= 0x80)
-		{
-			in->utf8_rest = 1 + (*p >= 0xe0) + (*p >= 0xf0);
-			if (!in->after_letter || may_follow_letter(*p))
-				in->n_like_utf8 += *p >= 0xe0 ? UTF8_CHARACTERS_SURE / 2 : 1;
-		}
-}
-
-/* One option serves all files of a table, and some of them may be in UTF-8. */
+/* One option serves all files of a table, and some of them may be in UTF-8. Up to the first byte
+ * beyond ASCII, both encodings give the same text. */
 static BfStatus
-refuse_utf8(const BfiTextInput *in, BfError *err)
+settle_encoding(BfiTextInput *in, BfError *err)
 {
-	const bool needs_few = in->at_end && in->options->code_pairs == NULL;
+	bool is_utf8;
 
-	if (in->n_like_utf8 < (needs_few ? 1 : UTF8_CHARACTERS_SURE) ||
-		(in->at_end && in->utf8_rest > 0))
+	if (!in->may_be_utf8 || is_ascii(in->raw))
 		return BF_OK;
-	bf_error(err, BF_ERR_VALUE,
-			 "the file is in UTF-8, but option \"encoding\" names another encoding");
-	err->hint = "Convert all files to one encoding, or read this one through a table without the "
-				"option. A byte order mark also takes precedence over the option.";
-	return bf_error_object(err, bf_source_name(in->source));
+	in->may_be_utf8 = false;
+	BF_TRY(bfi_is_utf8(in, in->raw, &is_utf8, err));
+	in->encoding = is_utf8 ? BFI_UTF8 : in->encoding;
+	return BF_OK;
 }
 
 /* Appends the raw bytes to the window. */
@@ -144,15 +125,16 @@ convert(BfiTextInput *in, BfError *err)
 	uint8_t *to;
 
 	BF_TRY(bf_buffer_reserve(in->window, 3 * in->raw->len + PADDING_BYTES, err));
+	BF_TRY(settle_encoding(in, err));
+	if (in->encoding == BFI_UTF8)
+		return bf_buffer_append(in->window, in->raw->data, in->raw->len, err);
 	to = in->window->data + in->window->len;
 	to = in->encoding == BFI_CODE_PAGE ? from_code_page(in, &c, to) : from_utf16(in, &c, to);
 	in->window->len = (size_t) (to - in->window->data);
-	if (in->encoding == BFI_CODE_PAGE)
-		count_like_utf8(in, in->raw->data, c.pos);
 	in->raw->len = bf_cursor_left(&c);
 	if (in->raw->len > 0)
 		memmove(in->raw->data, c.pos, in->raw->len);
-	return refuse_utf8(in, err);
+	return BF_OK;
 }
 
 /* Without a byte order mark, UTF-16 shows in the zero half of an ASCII character. */
@@ -272,6 +254,7 @@ bfi_input_open(BfArena *a, BfSource *source, const BfFlatOptions *options, BfiTe
 	BF_TRY(bfi_input_more(in, BF_STREAM_HEAD_BYTES, err));
 	BF_TRY(refuse_others(in, err));
 	in->encoding = encoding_of(in);
+	in->may_be_utf8 = in->encoding == BFI_CODE_PAGE;
 	if (in->encoding != BFI_UTF8)
 	{
 		in->raw = in->window;
@@ -404,6 +387,10 @@ bfi_input_bad_text(const BfiTextInput *in, BfView text, BfError *err)
 		return p;
 	}
 	bf_error(err, BF_ERR_CORRUPT, "the text is not valid UTF-8");
-	err->hint = "Set option \"encoding\" to the file's encoding, such as 'WIN1252' or 'SJIS'.";
+	err->hint =
+		in->options->code_page != NULL
+			? "The file begins in UTF-8, so option \"encoding\" does not apply. Convert the whole "
+			  "file to one encoding."
+			: "Set option \"encoding\" to the file's encoding, such as 'WIN1252' or 'SJIS'.";
 	return p;
 }

@@ -41,14 +41,8 @@ typedef struct BfiTextInput
 	BfFileStream *stream;
 	BfiTextEncoding encoding;
 	BfBuffer *window;
-	BfBuffer *raw; /* bytes of another encoding that are not converted yet */
-	/*
-	 * Evidence that a file with a declared code page is really UTF-8: a weighted count of its valid
-	 * multibyte characters so far, or -1 once that is ruled out.
-	 */
-	int64_t n_like_utf8;
-	int32_t utf8_rest; /* continuation bytes that the last UTF-8 character still needs */
-	bool after_letter; /* the last byte was a letter of ASCII */
+	BfBuffer *raw;	  /* bytes of another encoding that are not converted yet */
+	bool may_be_utf8; /* a code page is declared, but the text so far is ASCII */
 	BfBuffer
 		/*
 		 * Text after `end`, held back because skip_last_lines may skip it; NULL if no lines are
@@ -144,6 +138,13 @@ typedef enum BfiCut
 	BFI_CUT_NEEDS_MORE,
 	BFI_CUT_NONE
 } BfiCut;
+
+/* ---- files in UTF-8 among those of a code page (utf8_check.c) ---- */
+
+/* Finds out whether a file is in UTF-8, although the options name a code page. `first` has the
+ * file's first byte beyond ASCII. The file is read once more, unless those bytes rule UTF-8 out. */
+extern BfStatus
+bfi_is_utf8(const BfiTextInput *in, const BfBuffer *first, bool *out, BfError *err) BF_MUST_CHECK;
 
 /* ---- lists in option values (list.c) ---- */
 
@@ -264,6 +265,8 @@ extern bool bfi_number_is_code(BfView text);
 /* Returns the only order of day and month with which the text is a date; else
  * BF_DATES_UNORDERED. */
 extern BfDateOrder bfi_date_order(BfView text);
+/* Returns the BfFlatReading bits of a date, or else of a number. */
+extern uint32_t bfi_readings_of(BfView text, bool is_date);
 /* Is the text one date with the day first, and another with the month first? */
 extern bool bfi_date_is_ambiguous(BfView text);
 /* True if the text is a timestamp with a time other than midnight. */
@@ -435,9 +438,11 @@ struct BfiLayout
 	/* Number of title lines, including empty lines; 0 if no record is a title. */
 	int32_t n_title_lines;
 	bool is_usual;			/* the file's delimiter and header match the table's recorded layout */
+	int32_t n_titles;		/* number of titles that are not empty */
 	bool has_fitting_title; /* a title line could also be read as a row */
-	int64_t title_offset;	/* offset of the first title that could be a row */
-	int32_t n_cells;		/* number of cells of each record; 0: the file is empty */
+	int64_t title_offset; /* offset of the first title that could be a row, or else of the first */
+	int64_t header_offset;
+	int32_t n_cells; /* number of cells of each record; 0: the file is empty */
 	bool by_position;
 	bool doubts_header;
 	bool has_comma;		/* the file uses a decimal comma */
@@ -489,12 +494,17 @@ typedef struct BfiFlatColumn
 	bool has_rival; /* a column with a different name has the same name_hash */
 	const BfFlatLiteral *literal;
 	BfiShortcut shortcut;
-	uint8_t separator; /* decimal separator; 0 if unknown */
-	bool doubts_point; /* 1.234 is ambiguous while `separator` is unknown */
+	uint8_t separator;	  /* decimal separator; 0 if unknown */
+	BfFlatSpelling given; /* by an option of the column or of the table */
+	BfFlatSpelling usual; /* as given, or else as inferred for the column or for the table */
+	uint32_t readings;	  /* of the dates in the first JSON objects */
+	bool has_plain_date;  /* one of those dates begins with its year */
+	bool doubts_point;	  /* 1.234 is ambiguous while `separator` is unknown */
 	/* `separator` comes from the table's recorded layout, not from the column's values. */
 	bool has_usual_separator;
 	BfFlatPoint point;
 	bool is_inferred;
+	bool is_inferred_number;
 	bool may_have_total;
 	const BfFlatOptions *options;
 	/* Sum of an inferred column over the sample without its last record, to detect a row of
@@ -528,9 +538,8 @@ bfi_flat_column_init(BfArena *a, const BfFlatOptions *options, const BfFlatColum
 extern BfStatus
 bfi_flat_column_learn(BfiFlatColumn *c, const BfiLayout *layout, BfError *err) BF_MUST_CHECK;
 /*
- * Gives columns whose decimal separator or date order is still unknown the setting that was
- * recorded at the table's creation. A setting is not used if the file or one of its columns
- * contradicts it.
+ * Gives a column whose decimal separator or date order is still unknown the one that was recorded
+ * for it at the table's creation. No column gets one if another column contradicts its own.
  */
 extern void bfi_flat_columns_assume(BfiFlatColumn *columns, int32_t n, const BfiLayout *layout);
 /* Returns a JSON node's text. A string is unquoted and unescaped, and valid until the next record
@@ -580,7 +589,7 @@ typedef struct BfiBadRecords
 {
 	/* Offset of the record that the current error is about; -1: the error ends the scan. */
 	int64_t offset;
-	int64_t *count;	   /* counter of bad records; may be NULL */
+	int32_t n_lines;   /* of that record */
 	BfVector *reasons; /* output vector of error messages; NULL if the query does not read it */
 	BfiLineCounter lines;
 } BfiBadRecords;
@@ -595,6 +604,12 @@ extern bool bfi_record_was_bad(BfFlatFile *f);
 /* Handles a failed record as option bad_records says: skips it, or makes row *n_rows NULL and
  * increments *n_rows. Any other error is returned. */
 extern BfStatus bfi_put_bad_record(BfFlatFile *f, int32_t *n_rows, BfError *err) BF_MUST_CHECK;
+
+/* ---- lines that give no row (left_out.c) ---- */
+
+/* Counts lines that begin at a text offset. `why` is the error of a bad record, and else NULL. */
+extern void bfi_leave_out(const BfFlatFile *f, BfLeftOutKind kind, int64_t offset, int64_t n_lines,
+						  const BfError *why);
 
 /* ---- arrays of rows inside JSON documents (envelope.c) ---- */
 
@@ -642,6 +657,8 @@ struct BfFlatFile
 	bool has_last;	/* the input ends where the file does */
 	BfiLayout layout;
 	BfiRecord record;
+	uint8_t before; /* the line end that the input has just passed, else 0; for a single column */
+	BfFlatCounters counters;
 	BfiTotals totals;
 	/* End offset of the buffered text for which `checks_cells` was computed. */
 	int64_t checked_offset;
@@ -650,6 +667,7 @@ struct BfFlatFile
 	BfiEnvelope envelope;
 	bool has_json_lines; /* the rows are top-level values, not elements of an array */
 	BfiJsonPlace place;
+	const char *unread_member; /* a name in the first JSON objects that no column reads, or NULL */
 	/* Hashes of the JSON record's names, in their order; NULL: not needed yet. */
 	int64_t *member_hashes;
 };
@@ -658,8 +676,8 @@ struct BfFlatFile
 
 extern BfStatus bfi_csv_open(BfFlatFile *f, BfError *err) BF_MUST_CHECK;
 /*
- * Reads the next CSV record into f->record, skipping empty records and repeated headers. *found is
- * false if the input buffer has no further complete record; it is not refilled.
+ * Reads the next CSV record into f->record, and leaves out empty rows and repeated headers. *found
+ * is false if the input buffer has no further complete record; it is not refilled.
  */
 extern BfStatus bfi_csv_next(BfFlatFile *f, bool *found, BfError *err) BF_MUST_CHECK;
 /*
@@ -677,6 +695,8 @@ extern BfStatus bfi_json_next(BfFlatFile *f, bool *found, BfError *err) BF_MUST_
 extern BfStatus bfi_json_fill(BfFlatFile *f, int32_t *n_rows, BfError *err) BF_MUST_CHECK;
 /* Sets c->node to the column's value in the current JSON record. */
 extern BfStatus bfi_json_find_member(BfFlatFile *f, BfiFlatColumn *c, BfError *err) BF_MUST_CHECK;
+/* Returns the BfFlatReading bits of c->node, if the column has dates. */
+extern uint32_t bfi_json_readings(const BfFlatFile *f, const BfiFlatColumn *c);
 /* Hashes the name of a JSON member for loose matching, like bfi_name_hash(). */
 extern int64_t bfi_json_name_hash(BfView name);
 /*

@@ -11,6 +11,8 @@
 #include "base/ascii.h"
 
 #define SAMPLE_RECORDS 1000
+/* Records that are searched for a member that no column reads. */
+#define MEMBER_RECORDS 32
 /* An error so close to the limit of a record's length may be a token that the limit has cut. */
 #define TOKEN_BYTES 64
 #define ESCAPE_BYTES 6
@@ -295,7 +297,8 @@ refuse_token(BfFlatFile *f, BfError *err)
 					? "Rows must be objects, and arrays of values are not read. If this array has "
 					  "the objects, option \"array_path\" names it by its number, as in '0'."
 					: "The file must have objects, one after the other or in an array. Option "
-					  "\"array_path\" names an array further inside.";
+					  "\"array_path\" names an array further inside. For a CSV file, set option "
+					  "\"format\" to 'csv'.";
 	return refuse_syntax(f, f->in.pos, err);
 }
 
@@ -409,29 +412,137 @@ note_members(BfFlatFile *f, int32_t *n_found, BfError *err)
 	return BF_OK;
 }
 
+uint32_t
+bfi_json_readings(const BfFlatFile *f, const BfiFlatColumn *c)
+{
+	return c->shortcut == BFI_AS_TIME && c->node != NULL && c->node->kind == BF_JSON_STRING
+			   ? bfi_readings_of(bfi_member_text(&f->values.source, c->node), true)
+			   : 0;
+}
+
+static bool
+may_show_order(const BfiFlatColumn *c)
+{
+	return c->shortcut == BFI_AS_TIME && c->given.date_order == BF_DATES_UNORDERED &&
+		   c->options->date_format == NULL && !c->has_plain_date;
+}
+
+/* Returns whether further records may show the order of a column's dates. */
+static bool
+note_dates(BfFlatFile *f)
+{
+	bool wants_more = false;
+	BfError ignored;
+
+	for (BfiFlatColumn *c = f->columns; c < f->columns + f->table.n_columns; c++)
+		if (may_show_order(c) && bfi_json_find_member(f, c, &ignored) == BF_OK)
+		{
+			c->readings |= bfi_json_readings(f, c);
+			c->has_plain_date = c->readings == 0 && c->node != NULL &&
+								c->node->kind != BF_JSON_NULL && c->node->text.len > 2 &&
+								!bfi_date_needs_order(bfi_member_text(&f->values.source, c->node));
+			wants_more |= !c->has_plain_date;
+		}
+	return wants_more;
+}
+
+/* If a column's first dates have both orders, each date must show its own. */
+static void
+settle_dates(BfFlatFile *f)
+{
+	for (BfiFlatColumn *c = f->columns; c < f->columns + f->table.n_columns; c++)
+	{
+		const bool day_first = (c->readings & BF_READS_DAY_FIRST) != 0;
+
+		if (day_first != ((c->readings & BF_READS_MONTH_FIRST) != 0))
+			c->member.date_order = day_first ? BF_DATES_DMY : BF_DATES_MDY;
+		else if (day_first)
+			c->usual.date_order = BF_DATES_UNORDERED;
+	}
+	bfi_flat_columns_assume(f->columns, f->table.n_columns, &(BfiLayout){.is_usual = true});
+}
+
+static bool
+is_read(const BfFlatFile *f, const BfJsonNode *m)
+{
+	for (const BfiFlatColumn *c = f->columns; c < f->columns + f->table.n_columns; c++)
+		if (c->node == f->values.source.top ||
+			(c->node != NULL && c->node >= m && c->node < m + m->n_nodes))
+			return true;
+	return false;
+}
+
+/* A member that several columns could mean is for the reader to refuse. */
+static BfStatus
+find_unread_member(BfFlatFile *f, BfError *err)
+{
+	const BfJsonNode *top = f->values.source.top;
+	BfError ignored;
+
+	for (BfiFlatColumn *c = f->columns; c < f->columns + f->table.n_columns; c++)
+		if (bfi_json_find_member(f, c, &ignored) != BF_OK)
+			return BF_OK;
+	for (const BfJsonNode *m = top + 1; m < top + top->n_nodes && f->unread_member == NULL;
+		 m += m->n_nodes)
+		if (!is_read(f, m))
+			BF_TRY_PTR(f->arena, f->unread_member,
+					   bf_arena_strndup(f->arena, (const char *) m->name.ptr, m->name.len), err);
+	return BF_OK;
+}
+
+/* The member's name is data of the file, so it is shown only to a role that may see values. */
+bool
+bf_flat_doubts_members(const BfFlatFile *f, BfError *note)
+{
+	for (int32_t i = 0; f->unread_member != NULL && i < f->table.n_columns; i++)
+	{
+		const BfFlatColumn *c = &f->table.columns[i];
+		char name[BFI_QUOTE_BYTES] = "";
+
+		if (f->columns[i].in_file || c->in_path || c->is_reason || f->table.options->allows_narrow)
+			continue;
+		if (c->member.may_quote)
+			bfi_quote(
+				(BfView){(const uint8_t *) f->unread_member, (uint32_t) strlen(f->unread_member)},
+				name);
+		bf_error(note, BF_ERR_VALUE,
+				 "the first objects have no member for column \"%s\", but the member%s that no "
+				 "column reads",
+				 c->field.name, name);
+		note->hint = "If the member was renamed, add a column for the new name. If it is optional, "
+					 "set option \"missing_columns\" to 'per_file'.";
+		return bf_error_object(note, bf_source_name(f->in.source)) == BF_ERR_VALUE;
+	}
+	return false;
+}
+
 /* Leaves the input where it is. *first is NULL if the window has no complete record. */
 static BfStatus
 look_at_window(BfFlatFile *f, const uint8_t **first, int32_t *n_found, BfError *err)
 {
 	const uint8_t *start = f->in.pos;
 	const BfiEnvelope envelope = f->envelope;
-	bool found = true;
+	bool found = true, wants_dates = false;
 
 	*first = NULL;
-	for (int32_t i = 0; found && i < SAMPLE_RECORDS && *n_found < f->table.n_columns; i++)
+	for (int32_t i = 0;
+		 found && i < SAMPLE_RECORDS && (*n_found < f->table.n_columns || wants_dates); i++)
 	{
 		if (bfi_json_next(f, &found, err) != BF_OK)
 		{
-			if (!bfi_record_was_bad(f))
+			found = bfi_record_was_bad(f);
+			if (!found && *n_found < f->table.n_columns)
 				return err->code;
 			BF_TRY(bf_check_cancel(bf_arena_host(f->arena), err));
-			found = true;
 			continue;
 		}
 		if (found && *first == NULL)
 			*first = f->values.source.top->text.ptr;
 		if (found)
 			BF_TRY(note_members(f, n_found, err));
+		wants_dates = found && note_dates(f);
+		if (found && i < MEMBER_RECORDS && *n_found < f->table.n_columns)
+			BF_TRY(find_unread_member(f, err));
 	}
 	f->in.pos = start;
 	f->place = BFI_JSON_OUTSIDE;
@@ -485,11 +596,13 @@ bfi_json_open(BfFlatFile *f, BfError *err)
 			break;
 		BF_TRY(bfi_input_more(&f->in, BF_STREAM_HEAD_BYTES, err));
 	}
+	settle_dates(f);
 	if (first == NULL || n_found > 0 || !needs_members)
 		return BF_OK;
 	return bfi_input_fail(&f->in, first, "the first objects have none of the table's columns",
 						  "Name an array of rows with option \"array_path\", or a nested member "
-						  "with the column option \"member\". Set option "
+						  "with the column option \"member\". With member '$', a jsonb column has "
+						  "the whole object. Set option "
 						  "\"missing_columns\" to 'null' to read NULLs.",
 						  err);
 }

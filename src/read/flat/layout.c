@@ -530,6 +530,7 @@ take_header(const Finder *f, const BfiRecord *r, BfiLayout *l, BfError *err)
 	const uint8_t *bad;
 
 	l->header.len = (uint32_t) (r->end - r->start);
+	l->header_offset = bfi_input_offset(f->in, r->start);
 	bad = f->options->checks_text
 			  ? bfi_input_bad_text(f->in, (BfView){r->start, l->header.len}, err)
 			  : NULL;
@@ -627,7 +628,10 @@ keep_rows_above(const Finder *f, Choice *c, BfiSample *s, BfError *err)
 	{
 		case BFI_ABOVE_TITLES: return BF_OK;
 		case BFI_ABOVE_OTHER_HEADER: doubt = &two_headers; break;
-		case BFI_ABOVE_EITHER: break;
+		case BFI_ABOVE_EITHER:
+			if (f->options->trusts_titles)
+				return BF_OK;
+			break;
 		case BFI_ABOVE_ROWS:
 			if (header.n < 2 || is_like_data(s, c->first) || f->options->lines.below_header > 0)
 				break;
@@ -729,17 +733,17 @@ static BfStatus
 describe(const Finder *f, Choice *c, BfiSample *s, BfiLayout *l, BfError *err)
 {
 	const BfiRecord *first;
+	int32_t title = -1;
 
 	if (c->n_names > 0)
 	{
-		int32_t title;
-
 		BF_TRY(keep_rows_above(f, c, s, err));
 		title = bfi_title_that_fits(s, f->table, c->first);
-		l->has_fitting_title = title >= 0;
-		l->title_offset = title >= 0 ? bfi_input_offset(f->in, s->records[title].start) : 0;
 	}
 	first = &s->records[c->first];
+	l->n_titles = c->first;
+	l->has_fitting_title = title >= 0;
+	l->title_offset = bfi_input_offset(f->in, s->records[title >= 0 ? title : 0].start);
 	l->has_all_records = s->has_all;
 	l->dialect.padded = is_padded(first) && c->delimiter != ' ';
 	if (c->first > 0)
@@ -768,6 +772,11 @@ describe(const Finder *f, Choice *c, BfiSample *s, BfiLayout *l, BfError *err)
 			"Set option \"header\" to false if it is data, or to true to skip it and read the "
 			"columns by position. Option \"delimiter\" sets another separator.",
 			err);
+	if (c->has_header && l->by_position && f->n_needed > 0 && f->options->needs_names)
+		return bfi_input_fail(f->in, first->start, "the header has none of the table's columns",
+							  "Correct the names in the header. To read such a file by position, "
+							  "drop option \"match_by_name\".",
+							  err);
 	BF_TRY(check_titles_of_guess(f, c, s, err));
 	if (!c->has_header && f->options->bad_records != BF_BAD_ERROR)
 		BF_TRY(check_width(f, false, l, err));

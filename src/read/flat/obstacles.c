@@ -3,6 +3,11 @@
  */
 #include "read/flat/internal.h"
 
+#include "base/ascii.h"
+
+/* More different words than these are codes, and no placeholders for NULL. */
+#define WORDS_MAX 3
+
 const char *const bf_flat_date_formats[] = {
 	"DD/MM/YY",	 "MM/DD/YY",   "DD.MM.YY",	"DD-MM-YY", "MM-DD-YY", "DD-Mon-YY",
 	"DD Mon YY", "Mon DD, YY", "DDMonYYYY", "DDMonYY",	"Mon-YY",	"Mon YYYY",
@@ -45,6 +50,21 @@ note_value(BfFlatObstacles *o, const BfFlatOptions *options, BfView text)
 		   note_date(o, text);
 }
 
+static void
+note_word(BfFlatObstacles *o, BfView text)
+{
+	int32_t n_digits = 0, n_words = 1;
+
+	if (o->has_codes)
+		return;
+	for (uint32_t i = 0; i < text.len; i++)
+		n_digits += bf_ascii_digit(text.ptr[i]);
+	o->has_codes = n_digits > 1 || !bfi_list_add(o->words, text);
+	for (const char *p = o->words; *p != '\0'; p++)
+		n_words += *p == ',';
+	o->has_codes |= n_words > WORDS_MAX;
+}
+
 bool
 bfi_obstacles_note(BfFlatObstacles *o, const BfFlatOptions *options, BfView text)
 {
@@ -59,6 +79,7 @@ bfi_obstacles_note(BfFlatObstacles *o, const BfFlatOptions *options, BfView text
 	}
 	if (o->n_words++ == 0)
 		bfi_quote(text, o->first);
+	note_word(o, text);
 	return true;
 }
 
@@ -81,6 +102,9 @@ bf_flat_obstacles_add(BfFlatObstacles *to, const BfFlatObstacles *from)
 	}
 	to->n_values += from->n_values;
 	to->n_words += from->n_words;
+	to->has_codes |= from->has_codes;
+	for (const char *rest = from->words; rest != NULL;)
+		note_word(to, bfi_list_next(&rest));
 	if (to->first[0] == '\0')
 		memcpy(to->first, from->first, sizeof to->first);
 	add_items(to->null_words, from->null_words);

@@ -59,15 +59,10 @@ bf_flat_point(const BfFlatFile *f, int32_t column)
 	return f->columns[column].point;
 }
 
-bool
-bf_flat_doubts_title(const BfFlatFile *f, BfError *note)
+void
+bf_flat_count_in(BfFlatFile *f, BfFlatCounters counters)
 {
-	if (!f->layout.has_fitting_title)
-		return false;
-	bf_error(note, BF_ERR_CORRUPT, "the line is skipped as a title, although it fits the table");
-	note->hint = "If it is a title, set option \"skip_lines\" to the number of lines above the "
-				 "header. If it is a row, move the header to the top.";
-	return bfi_input_blame_offset(&f->in, f->layout.title_offset, note) == BF_ERR_VALUE;
+	f->counters = counters;
 }
 
 bool
@@ -96,8 +91,14 @@ can_cut(const BfFlatFile *f)
 		   (f->table.options->json ? f->has_json_lines : f->layout.n_cells > 0);
 }
 
+typedef struct Cut
+{
+	int64_t offset; /* -1: there is none */
+	uint8_t before; /* the byte before it */
+} Cut;
+
 static BfStatus
-search(BfArena *a, BfFlatFile *f, int64_t from, int64_t *cut, BfError *err)
+search(BfArena *a, BfFlatFile *f, int64_t from, Cut *cut, BfError *err)
 {
 	const int64_t chunk_bytes = f->table.options->chunk_bytes;
 	const BfStoreRange rest = {from, bf_source_size(f->in.source) - from};
@@ -113,18 +114,18 @@ search(BfArena *a, BfFlatFile *f, int64_t from, int64_t *cut, BfError *err)
 										: bfi_csv_cut(&f->layout, &in, f->record.cells, &at);
 	}
 	if (result == BFI_CUT_FOUND && at - in.pos < chunk_bytes)
-		*cut = bfi_input_offset(&in, at);
+		*cut = (Cut){bfi_input_offset(&in, at), at[-1]};
 	return bf_check_cancel(bf_arena_host(a), err);
 }
 
-/* The first cut in the chunks from `first` to before `end`; -1 if there is none. */
+/* The first cut in the chunks from `first` to before `end`. */
 static BfStatus
-find_cut(BfFlatFile *f, int64_t first, int64_t end, int64_t *cut, BfError *err)
+find_cut(BfFlatFile *f, int64_t first, int64_t end, Cut *cut, BfError *err)
 {
 	const int64_t data = bfi_input_offset(&f->in, f->in.pos);
 
-	*cut = -1;
-	for (int64_t chunk = first; *cut < 0 && chunk < end; chunk++)
+	cut->offset = -1;
+	for (int64_t chunk = first; cut->offset < 0 && chunk < end; chunk++)
 	{
 		const int64_t from = chunk * f->table.options->chunk_bytes;
 		BfArenaMark mark = bf_arena_mark(f->arena);
@@ -145,22 +146,24 @@ begin_piece(Reader *r, BfError *err)
 	const int64_t chunks = can_cut(f) ? p.file_bytes / f->table.options->chunk_bytes : 0;
 	const int64_t first = (chunks * p.piece + p.pieces - 1) / p.pieces;
 	const int64_t next = (chunks * (p.piece + 1) + p.pieces - 1) / p.pieces;
-	int64_t from = bfi_input_offset(&f->in, f->in.pos);
-	int64_t to;
+	Cut from = {bfi_input_offset(&f->in, f->in.pos), f->before};
+	Cut to;
 	BfiTextInput range;
 
 	if (p.piece > 0)
 		BF_TRY(find_cut(f, first, next, &from, err));
-	r->has_ended = from < 0;
+	r->has_ended = from.offset < 0;
 	if (r->has_ended)
 		return BF_OK;
 	BF_TRY(find_cut(f, next, chunks, &to, err));
 	f->has_first = p.piece == 0;
-	f->has_last = to < 0;
+	f->has_last = to.offset < 0;
+	f->before = from.before;
 	if (f->has_first && f->has_last)
 		return BF_OK;
-	BF_TRY(bfi_input_open_range(f->arena, &f->in, (BfStoreRange){from, (to < 0 ? size : to) - from},
-								&range, err));
+	BF_TRY(bfi_input_open_range(
+		f->arena, &f->in,
+		(BfStoreRange){from.offset, (f->has_last ? size : to.offset) - from.offset}, &range, err));
 	f->in = range;
 	return BF_OK;
 }
@@ -257,6 +260,18 @@ want_other_columns(BfFlatFile *f, BfError *err)
 	return BF_OK;
 }
 
+/* CREATE has told of the usual number of titles. */
+static void
+count_titles(const BfFlatFile *f)
+{
+	const BfiLayout *l = &f->layout;
+
+	if (l->has_fitting_title ||
+		(l->n_titles > 0 && l->n_title_lines != f->table.options->usual.n_title_lines))
+		bfi_leave_out(f, l->has_fitting_title ? BF_LEFT_FITTING_TITLE : BF_LEFT_TITLE,
+					  l->title_offset, l->n_titles, NULL);
+}
+
 BfStatus
 bf_flat_reader(BfFlatFile *f, const BfProjection *projection, const int32_t *columns,
 			   BfFlatPiece piece, BfReader **out, BfError *err)
@@ -279,6 +294,8 @@ bf_flat_reader(BfFlatFile *f, const BfProjection *projection, const int32_t *col
 		BF_TRY(make_vector(f, &projection->schema->fields[field], columns[field], &r->batch.cols[i],
 						   err));
 	}
+	if (piece.piece == 0)
+		count_titles(f);
 	*out = &r->base;
 	return f->table.options->bad_records != BF_BAD_ERROR ? want_other_columns(f, err) : BF_OK;
 }

@@ -196,6 +196,41 @@ bfi_date_order(BfView text)
 	return day_first ? BF_DATES_DMY : BF_DATES_MDY;
 }
 
+static uint32_t
+readings_of_number(BfView text)
+{
+	const bool has_point = memchr(text.ptr, '.', text.len) != NULL;
+	char ignored[BFI_SCALAR_BYTES];
+	bool point, comma;
+
+	if (!has_point && memchr(text.ptr, ',', text.len) == NULL)
+		return 0;
+	point = bfi_number_respell(text, '.', ignored);
+	comma = bfi_number_respell(text, ',', ignored);
+	if (point && comma)
+		return has_point ? BF_READS_EITHER_POINT : BF_READS_EITHER_COMMA;
+	return point ? BF_READS_POINT : comma ? BF_READS_COMMA : 0;
+}
+
+uint32_t
+bfi_readings_of(BfView text, bool is_date)
+{
+	BfDateOrder order;
+	uint32_t punctuation;
+	uint8_t c;
+
+	if (!is_date)
+		return readings_of_number(text);
+	if (!bfi_date_needs_order(text))
+		return 0;
+	order = bfi_date_order(text);
+	c = text.ptr[1 + bf_ascii_digit(text.ptr[1])];
+	punctuation = c == '/' ? BF_READS_SLASHES : c == '.' ? BF_READS_POINTS : BF_READS_HYPHENS;
+	if (order != BF_DATES_UNORDERED)
+		return punctuation | (order == BF_DATES_DMY ? BF_READS_DAY_FIRST : BF_READS_MONTH_FIRST);
+	return bfi_date_is_ambiguous(text) ? punctuation | BF_READS_EITHER_FIRST : 0;
+}
+
 bool
 bfi_date_is_ambiguous(BfView text)
 {

@@ -96,7 +96,7 @@ typedef struct BfFileRead
 	int64_t n_rows_estimated;	 /* estimated row count, for the rescan cache */
 	BfStash *shared_pages;		 /* shared-memory cache of pages; may be NULL */
 	BfParquetCounters *counters; /* counters of row groups and pages; may be NULL */
-	int64_t *n_bad_records;		 /* counter of bad records; may be NULL */
+	BfFlatCounters flat_counters;
 } BfFileRead;
 
 /* The functions of a format whose footer describes row groups. Its files have `schema` and

@@ -93,6 +93,76 @@ tell_of_texts(const BfFileSet *set, const BfUnionResult *all, const char *table,
 						"column's type.");
 }
 
+static void
+tell_of_empty(const BfUnionResult *all, const char *table, BfNotices *out)
+{
+	const char *detail = NULL;
+	int32_t n = 0;
+
+	for (const BfField *f = all->schema.fields; f < all->schema.fields + all->n_file_columns; f++)
+		if (f->type.kind == BF_KIND_NULL && n++ < REPORTED_COLUMNS_MAX)
+			add_line(out, &detail,
+					 bf_arena_printf(out->arena,
+									 "Column \"%s\" is empty or NULL in the first rows.", f->name));
+	if (detail == NULL)
+		return;
+	bf_notice(out, "%d %s of table \"%s\" %s no value yet, and %s text", n,
+			  n == 1 ? "column" : "columns", table, n == 1 ? "has" : "have", n == 1 ? "is" : "are");
+	bf_notice_detail(out, "%s", detail);
+	bf_notice_hint(
+		out,
+		"If later rows have numbers or dates there, change the type with ALTER FOREIGN TABLE.");
+}
+
+/* ---- the spellings of columns ---- */
+
+/* Leaves out the readings that an option has settled. */
+static uint32_t
+open_readings(uint32_t readings, const BfFlatOptions *o, BfFlatSpelling given)
+{
+	if (o->decimal_separator != 0 || given.decimal_separator != 0)
+		readings &= ~(uint32_t) BF_READS_OF_NUMBERS;
+	if (o->date_order != BF_DATES_UNORDERED || given.date_order != BF_DATES_UNORDERED ||
+		o->date_format != NULL)
+		readings &= BF_READS_OF_NUMBERS;
+	return readings;
+}
+
+static BfStatus
+spellings_of_inferred(const BfUnionResult *all, BfLayoutChoice *c, BfError *err)
+{
+	c->spellings.n = all->n_file_columns;
+	BF_NEW(c->arena, c->spellings.columns, c->spellings.n, err);
+	for (int32_t i = 0; i < c->spellings.n; i++)
+	{
+		const BfField *f = &all->schema.fields[i];
+
+		c->spellings.columns[i].name = f->name;
+		if (f->type.kind != BF_KIND_STRING)
+			c->spellings.columns[i].readings =
+				open_readings(all->presence[i].readings, c->options, (BfFlatSpelling){0});
+	}
+	return BF_OK;
+}
+
+static BfStatus
+spellings_of_declared(const BfFlatTable *table, BfLayoutChoice *c, BfError *err)
+{
+	c->spellings.n = table->n_columns;
+	BF_NEW(c->arena, c->spellings.columns, c->spellings.n, err);
+	for (int32_t i = 0; i < c->spellings.n; i++)
+	{
+		const BfFlatColumn *own = &table->columns[i];
+
+		c->spellings.columns[i] =
+			(BfColumnSpelling){.name = own->field.name,
+							   .number = own->number,
+							   .is_declared_integer = own->field.type.kind >= BF_KIND_INT8 &&
+													  own->field.type.kind <= BF_KIND_INT64};
+	}
+	return BF_OK;
+}
+
 /* ---- a table without columns ---- */
 
 static BfStatus
@@ -138,10 +208,13 @@ infer_table(BfArena *a, const BfFileSet *set, BfTypeReads reads, const char *tab
 	*out = (BfInference){.schema = all.schema, .is_uneven = all.is_uneven, .notices.arena = a};
 	if (!set->format->is_text || all.schema.n_fields == 0)
 		return BF_OK;
+	BF_TRY(spellings_of_inferred(&all, &choice, err));
+	out->spellings = choice.spellings;
 	BF_TRY(bf_layout_choice_finish(&choice, table, &out->options, &out->notices, err));
 	if (set->format->needs_common_columns)
 		tell_of_missing(set, &all, &out->notices);
 	tell_of_texts(set, &all, table, &out->notices);
+	tell_of_empty(&all, table, &out->notices);
 	if (choice.options->bad_records == BF_BAD_NULL)
 		BF_TRY(add_reason_column(a, &out->schema, err));
 	return check_notices(out, err);
@@ -175,6 +248,8 @@ survey_file(BfArena *scratch, Survey *s, int32_t file, BfError *err)
 		s->has_column[i] |=
 			own.has_column[i] || bf_hive_find(keys, table->columns[i].field.name) != NULL;
 		s->has_year[i] |= own.has_year[i];
+		s->choice.spellings.columns[i].readings |=
+			open_readings(own.readings[i], table->options, table->columns[i].given);
 	}
 	return bf_layout_choice_add(&s->choice, ref.uri, &own, err);
 }
@@ -209,6 +284,7 @@ infer_layout(BfArena *a, BfFileSet *set, const char *table, BfInference *out, Bf
 	Survey s = {set, {.arena = a, .options = set->declared.options}, 0, NULL, NULL, false};
 
 	BF_NEW(a, s.has_column, set->declared.n_columns, err);
+	BF_TRY(spellings_of_declared(&set->declared, &s.choice, err));
 	BF_NEW(a, s.has_year, set->declared.n_columns, err);
 	for (int32_t i = 0; i < n; i++)
 	{
@@ -222,7 +298,7 @@ infer_layout(BfArena *a, BfFileSet *set, const char *table, BfInference *out, Bf
 		bf_arena_free(scratch);
 		BF_TRY(status);
 	}
-	*out = (BfInference){.notices.arena = a, .warnings.arena = a};
+	*out = (BfInference){.spellings = s.choice.spellings, .notices.arena = a, .warnings.arena = a};
 	BF_TRY(bf_layout_choice_finish(&s.choice, table, &out->options, &out->notices, err));
 	warn_of_members(&s, &out->warnings);
 	return check_notices(out, err);

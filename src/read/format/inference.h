@@ -18,6 +18,7 @@ typedef struct BfInference
 	BfSchema schema; /* the files' columns, and then their Hive partition keys */
 	bool is_uneven;	 /* some file lacks a column; see BfUnionResult */
 	BfChosenOptions options;
+	BfSpellings spellings; /* of the first fields of `schema`, or of the declared columns */
 	BfNotices notices;
 	BfNotices warnings;
 } BfInference;

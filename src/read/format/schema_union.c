@@ -237,8 +237,10 @@ add_columns(BfSchemaUnion *u, const BfFileSchema *own, int32_t file, BfError *er
 		BF_TRY(add_field(u, &u->columns, &schema->fields[i], schema, file, &c, err));
 		if (c->in.obstacles.first[0] == '\0')
 			c->in.first_obstacle = file;
-		if (own->obstacles != NULL)
-			u->set->format->add_obstacles(&c->in.obstacles, &own->obstacles[i]);
+		if (own->obstacles == NULL)
+			continue;
+		u->set->format->add_obstacles(&c->in.obstacles, &own->obstacles[i]);
+		c->in.readings |= own->readings[i];
 	}
 	for (c = u->columns.first; c != NULL; c = c->next)
 		if (c->last_file != file && c->in.first_without < 0)
@@ -259,6 +261,8 @@ keep_nameless(BfSchemaUnion *u, const BfFileSchema *own, int32_t file, BfError *
 		BF_TRY(copy_field(u->arena, &own->schema.fields[i], &copy->schema.fields[i], err));
 	BF_TRY_PTR(u->arena, copy->obstacles,
 			   bf_arena_memdup(u->arena, own->obstacles, (size_t) n * sizeof *own->obstacles), err);
+	BF_TRY_PTR(u->arena, copy->readings,
+			   bf_arena_memdup(u->arena, own->readings, (size_t) n * sizeof *own->readings), err);
 	u->nameless[file] = copy;
 	return BF_OK;
 }

@@ -20,6 +20,7 @@ typedef struct BfColumnPresence
 	int32_t n_files;	   /* number of files with the column, in their data or their path */
 	int32_t first_without; /* the first file that lacks the column; -1: none does */
 	BfFlatObstacles obstacles;
+	uint32_t readings;		/* BfFlatReading bits of the column's values */
 	int32_t first_obstacle; /* the file with the value that obstacles.first quotes */
 } BfColumnPresence;
 

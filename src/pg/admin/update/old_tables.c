@@ -1,6 +1,5 @@
 /*
- * pg/admin/update/old_tables.c: what an update does for the foreign tables of releases 0.1 and
- * 0.2.
+ * pg/admin/update/old_tables.c: what an update does for the foreign tables of earlier releases.
  */
 #include "pg/admin/update/old_tables.h"
 
@@ -40,10 +39,10 @@ tables_up_to(BifangRelease release)
 }
 
 void
-bifang_old_tables_keep_0_1(void)
+bifang_old_tables_keep_rules(BifangRelease last)
 {
-	bifang_foreach_oid (relid, tables_up_to(BIFANG_RELEASE_0_1))
-		(void) bifang_release_keep_rules(relid, BIFANG_RELEASE_0_1);
+	bifang_foreach_oid (relid, tables_up_to(last))
+		(void) bifang_release_keep_rules(relid, last);
 }
 
 /* Rules ---------------------------------------------------------------------------------------- */
@@ -247,11 +246,4 @@ bifang_old_tables_keep_0_2(void)
 		MemoryContextReset(cxt);
 	}
 	AtEOXact_GUC(true, level);
-}
-
-void
-bifang_old_tables_keep_0_3(void)
-{
-	bifang_foreach_oid (relid, tables_up_to(BIFANG_RELEASE_0_3))
-		(void) bifang_release_keep_rules(relid, BIFANG_RELEASE_0_3);
 }

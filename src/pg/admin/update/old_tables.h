@@ -7,16 +7,15 @@
 
 #include "postgres.h"
 
-/* Keeps DROP and RENAME COLUMN from changing the lake tables of 0.1. Part of the update to 0.3. */
-extern void bifang_old_tables_keep_0_1(void);
+#include "pg/admin/update/internal.h"
+
+/* Gives the tables of release `last` and earlier the options that keep its rules (releases.c). */
+extern void bifang_old_tables_keep_rules(BifangRelease last);
 /*
  * Makes tables of 0.2 and earlier keep the rules of 0.2, and gives their lake tables their aliases
  * (SQL names) back, in the update to 0.4. A WARNING names each table that behaves differently all
  * the same.
  */
 extern void bifang_old_tables_keep_0_2(void);
-
-/* Makes tables of 0.3 and earlier keep sending large writes through the log. */
-extern void bifang_old_tables_keep_0_3(void);
 
 #endif

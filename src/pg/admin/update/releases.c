@@ -44,6 +44,13 @@ may_load_directly(const BifangOptions *o)
 	return bifang_table_is_managed(o) && o->direct_load == BF_DIRECT_AUTO;
 }
 
+static bool
+may_refuse_titles(const BifangOptions *o)
+{
+	return bifang_format_takes(o->format, BF_OPTIONS_DELIMITED) && o->skip_lines == NULL &&
+		   has_later_rules(o);
+}
+
 static const struct
 {
 	BifangRelease last; /* that had the rule */
@@ -52,7 +59,8 @@ static const struct
 	bool (*needs_it)(const BifangOptions *o);
 } rules[] = {{BIFANG_RELEASE_0_1, "alter_columns", "local", alters_lake_table},
 			 {BIFANG_RELEASE_0_2, "compatibility", "0.2", has_later_rules},
-			 {BIFANG_RELEASE_0_3, "direct_load", "false", may_load_directly}};
+			 {BIFANG_RELEASE_0_3, "direct_load", "false", may_load_directly},
+			 {BIFANG_RELEASE_0_4, "compatibility", "0.4", may_refuse_titles}};
 
 #define DUMPED_MAX 8
 

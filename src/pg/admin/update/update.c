@@ -44,7 +44,7 @@ bifang_mend_update(PG_FUNCTION_ARGS)
 {
 	bifang_old_rows_link(BIFANG_OLD_ROWS_UPDATE);
 	(void) bifang_old_markers_replace();
-	bifang_old_tables_keep_0_1();
+	bifang_old_tables_keep_rules(BIFANG_RELEASE_0_1);
 	PG_RETURN_VOID();
 }
 
@@ -89,10 +89,12 @@ bifang_end_update(PG_FUNCTION_ARGS)
 	if (bf_release_of_version(text_to_cstring(PG_GETARG_TEXT_PP(0))) == BIFANG_RELEASE_0_4)
 	{
 		bifang_old_tables_keep_0_2();
-		bifang_old_tables_keep_0_3();
+		bifang_old_tables_keep_rules(BIFANG_RELEASE_0_3);
 	}
 	if (bf_release_of_version(text_to_cstring(PG_GETARG_TEXT_PP(0))) == BIFANG_RELEASE_0_5)
 		bifang_mirrors_update(is_before_0_4);
+	if (bf_release_of_version(text_to_cstring(PG_GETARG_TEXT_PP(0))) == BIFANG_RELEASE_0_6)
+		bifang_old_tables_keep_rules(BIFANG_RELEASE_0_4);
 	bifang_dumpers_extend(true);
 	end_pauses();
 	/* This resets the cached plans of all sessions, which lack the new version's functions. */

@@ -16,10 +16,9 @@
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 #include "utils/rel.h"
-#include "utils/varlena.h"
 
-#include "options/files.h"
 #include "pg/ddl/options/table_options.h"
+#include "pg/scan/read/import.h"
 #include "pg/scan/read/kind.h"
 #include "pg/server/attempt.h"
 #include "pg/server/host.h"
@@ -60,11 +59,24 @@ add_columns(Oid relid, const char *command, List *definitions)
 }
 
 static void
+add_spellings(Oid relid, BfSpellings s)
+{
+	for (const BfColumnSpelling *c = s.columns; c < s.columns + s.n; c++)
+		bifang_foreach (const DefElem, option, bifang_import_spelling(c))
+		{
+			bifang_add_column_option(relid, (AttrNumber) c->number, option->defname,
+									 strVal(option->arg));
+			CommandCounterIncrement();
+		}
+}
+
+static void
 infer(void *arg)
 {
 	const BifangOptions *o = arg;
 	const bool adds_columns = !has_columns_or_parent(o->relid);
-	const char *command = bifang_import_own_table(o);
+	BfSpellings spellings;
+	const char *command = bifang_import_own_table(o, &spellings);
 	const CreateForeignTableStmt *create = NULL;
 
 	if (command != NULL)
@@ -78,6 +90,8 @@ infer(void *arg)
 				 errhint("Declare the columns.")));
 	if (adds_columns)
 		add_columns(o->relid, command, create->base.tableElts);
+	else
+		add_spellings(o->relid, spellings);
 	bifang_foreach (const DefElem, option, create->options)
 		if (bifang_option_is_of_text(option->defname) ||
 			(strcmp(option->defname, "missing_columns") == 0 &&
@@ -95,57 +109,4 @@ bifang_infer_columns(const BifangOptions *o)
 		infer(unconstify(BifangOptions *, o));
 	else if (bifang_format_takes(o->format, BF_OPTIONS_TEXT) && o->inferred_options == NULL)
 		(void) bifang_attempt(infer, unconstify(BifangOptions *, o));
-}
-
-/* The changes that leave the table with the inferred options in `rest`, or with none of them. An
- * empty list stays while the format does, since it marks a table whose files were looked at. */
-static List *
-changes_of_inferred(Oid relid, char *rest, bool drops, bool has_format)
-{
-	List *changes = list_make1(
-		bifang_option_change("inferred_options", has_format ? NULL : (drops ? "" : rest)));
-	List *names = NIL;
-
-	linitial_node(DefElem, changes)->defaction = has_format ? DEFELEM_DROP : DEFELEM_SET;
-	if (!drops || rest[0] == '\0')
-		return changes;
-	ereport(NOTICE,
-			(errmsg("table \"%s\" loses the inferred options %s", get_rel_name(relid), rest),
-			 errhint("Set those that also hold for the new files.")));
-	if (SplitGUCList(rest, ',', &names))
-		bifang_foreach (const char, name, names)
-			if (bifang_table_option(relid, name) != NULL)
-				changes = lappend(changes, bifang_option_change(name, NULL));
-	return changes;
-}
-
-/* The command outlives the memory of an event trigger. */
-void
-bifang_overrule_inferred(Oid relid, List *commands)
-{
-	const char *inferred = bifang_table_option(relid, "inferred_options");
-	AlterTableCmd *last = NULL;
-	List *options = NIL;
-	bool has_other_files = false;
-	MemoryContext old;
-	char *rest;
-
-	bifang_foreach (AlterTableCmd, cmd, commands)
-		if (cmd->subtype == AT_GenericOptions)
-			options = list_concat(options, (List *) (last = cmd)->def);
-	if (inferred == NULL || last == NULL || bifang_option_in(options, "inferred_options") != NULL)
-		return;
-	old = MemoryContextSwitchTo(GetMemoryChunkContext(last));
-	rest = pstrdup(inferred);
-	bifang_foreach (DefElem, option, options)
-		if (strcmp(option->defname, "location") == 0 || strcmp(option->defname, "format") == 0)
-			has_other_files = true;
-		else if (bf_options_forget_inferred(rest, option->defname) &&
-				 option->defaction != DEFELEM_DROP)
-			option->defaction = DEFELEM_SET;
-	if (has_other_files || strcmp(rest, inferred) != 0)
-		last->def = (Node *) list_concat(
-			(List *) last->def, changes_of_inferred(relid, rest, has_other_files,
-													bifang_option_in(options, "format") != NULL));
-	MemoryContextSwitchTo(old);
 }

@@ -6,8 +6,6 @@
 
 #include "postgres.h"
 
-#include "nodes/parsenodes.h"
-
 #include "pg/catalog/option/options.h"
 
 /*
@@ -16,11 +14,5 @@
  * options, and a table with compatibility '0.2' gets nothing.
  */
 extern void bifang_infer_columns(const BifangOptions *o);
-/*
- * Adjusts an ALTER ... OPTIONS for the options that were inferred from files, before it runs. An
- * inferred option that it changes becomes the user's, and ADD acts as SET. A new location or format
- * drops the other inferred options.
- */
-extern void bifang_overrule_inferred(Oid relid, List *commands);
 
 #endif

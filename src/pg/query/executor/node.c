@@ -128,6 +128,7 @@ bifang_node_end(ForeignScanState *node)
 	const BifangWorklist *w = bifang_scan_worklist(n->scan);
 
 	bifang_scan_stop(n->scan);
+	bifang_scan_tell_left_out(n->scan);
 	if (w != NULL && w->at_end != NULL)
 		w->at_end(w);
 	bifang_scan_free(n->scan);

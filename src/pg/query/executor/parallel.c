@@ -176,6 +176,8 @@ bifangShutdownForeignScan(ForeignScanState *node)
 		SpinLockAcquire(&shared->mutex);
 		bf_read_counters_add(&shared->count, count);
 		SpinLockRelease(&shared->mutex);
+		/* The leader tells of these lines. */
+		count->left_out = (BfLeftOut){0};
 	}
 	else
 	{

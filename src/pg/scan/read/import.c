@@ -171,6 +171,21 @@ is_plain(const BifangImport *im)
 	return im->options.compatibility == BF_RULES_0_2;
 }
 
+List *
+bifang_import_spelling(const BfColumnSpelling *c)
+{
+	const char *const all[][2] = {{"decimal_separator", c->decimal_separator},
+								  {"date_order", c->date_order},
+								  {"inferred_options", bf_spelling_names(c)}};
+	List *options = NIL;
+
+	for (size_t i = 0; i < lengthof(all); i++)
+		if (all[i][1] != NULL)
+			options = lappend(options, makeDefElem(pstrdup(all[i][0]),
+												   (Node *) makeString(pstrdup(all[i][1])), -1));
+	return options;
+}
+
 /* What says which column it is, when its name in SQL does not, and that its type is a guess. */
 static void
 append_column_options(BifangImport *im, const BfSchema *schema, int32 i, const char *name,
@@ -179,6 +194,8 @@ append_column_options(BifangImport *im, const BfSchema *schema, int32 i, const c
 	const BfField *f = &schema->fields[i];
 	int32 occurrence = 1;
 	StringInfoData options;
+	Oid typid;
+	int32 typmod;
 
 	if (has_id(im, f))
 	{
@@ -206,9 +223,11 @@ append_column_options(BifangImport *im, const BfSchema *schema, int32 i, const c
 	if (occurrence > 1)
 		appendStringInfo(&options, ", occurrence '%d'", occurrence);
 	if (bifang_format_takes(im->options.format, BF_OPTIONS_TEXT) &&
-		(f->type.kind == BF_KIND_INT64 || f->type.kind == BF_KIND_DECIMAL))
-		appendStringInfo(&options, ", inferred '%s'",
-						 f->type.kind == BF_KIND_INT64 ? "bigint" : "numeric");
+		bifang_type_default(f, &typid, &typmod) && typid != TEXTOID && f->type.kind != BF_KIND_JSON)
+		appendStringInfo(&options, ", inferred '%s'", bifang_pg_type_text(typid, typmod));
+	bifang_foreach (const DefElem, option,
+					i < im->spellings.n ? bifang_import_spelling(&im->spellings.columns[i]) : NIL)
+		appendStringInfo(&options, ", %s '%s'", option->defname, strVal(option->arg));
 	if (options.len > 0)
 		appendStringInfo(&im->command, " OPTIONS (%s)", options.data + strlen(", "));
 }
@@ -354,7 +373,7 @@ bifang_import_end(BifangImport *im)
 }
 
 const char *
-bifang_import_own_table(const BifangOptions *o)
+bifang_import_own_table(const BifangOptions *o, BfSpellings *spellings)
 {
 	ImportForeignSchemaStmt *stmt = makeNode(ImportForeignSchemaStmt);
 	BifangImport im = {.stmt = stmt,
@@ -375,6 +394,7 @@ bifang_import_own_table(const BifangOptions *o)
 			list_make1(makeRangeVar(NULL, bifang_import_name(bifang_to_utf8(o->topic)), -1));
 	}
 	bifang_kind_of(o)->import(&im);
+	*spellings = im.spellings;
 	return im.commands == NIL ? NULL : linitial(im.commands);
 }
 

@@ -33,6 +33,7 @@
 #include "lib/stringinfo.h"
 #include "nodes/parsenodes.h"
 
+#include "read/format/text/spelling_choice.h"
 #include "read/value/declared.h"
 #include "iceberg/table/table.h"
 #include "pg/catalog/option/options.h"
@@ -53,6 +54,7 @@ typedef struct BifangImport
 	const char *own_table;
 	const BfIceMetadata *lake;		 /* of the next table, for its declared types; may be NULL */
 	const BfImportedMember *columns; /* of the next table, by field; may be NULL */
+	BfSpellings spellings; /* of the next table, by field, or of own_table's declared columns */
 	/* The command that is being made. */
 	StringInfoData command;
 	const char *table;
@@ -80,9 +82,14 @@ bifang_import_unread(const char *table, const char *place, const char *why, BfEr
 /* A command for the table, up to its options; false when it is not wanted or, with a WARNING, when
  * it cannot be declared. */
 extern bool bifang_import_begin(BifangImport *im, const char *table, const BfSchema *schema);
+/* The options (DefElem) that were inferred for a column of text files. */
+extern List *bifang_import_spelling(const BfColumnSpelling *c);
 extern void bifang_import_option(BifangImport *im, const char *name, const char *value);
 /* Option location; false, with a WARNING, when the database has no text for the path. */
 extern bool bifang_import_location(BifangImport *im, const char *path);
 extern void bifang_import_end(BifangImport *im);
+/* Returns the command that IMPORT would make for the source of an existing foreign table, or NULL.
+ * *spellings has the options that were inferred for declared columns. */
+extern const char *bifang_import_own_table(const BifangOptions *o, BfSpellings *spellings);
 
 #endif

@@ -165,6 +165,8 @@ typedef struct BifangKind
 
 	/* NULL: there is nothing to say. */
 	void (*explain)(const BifangWorklist *w, BifangExplainPart part, ExplainState *es);
+	/* Sends the NOTICE about the lines that a scan has left out. NULL: its readers count none. */
+	void (*tell_left_out)(const BifangScan *s);
 	/* A command for each table that im->stmt asks for. */
 	void (*import)(struct BifangImport *im);
 } BifangKind;
@@ -193,9 +195,6 @@ extern List *bifang_files_of_format(const BifangFormat *format, struct BifangLis
 									const char *location);
 
 /* ---- IMPORT FOREIGN SCHEMA (import.h) ---- */
-
-/* The command that IMPORT would make for the source of an existing foreign table; NULL if none. */
-extern const char *bifang_import_own_table(const BifangOptions *o);
 
 extern List *bifangImportForeignSchema(ImportForeignSchemaStmt *stmt, Oid serverOid);
 

@@ -262,9 +262,21 @@ bifang_scan_stop(BifangScan *s)
 }
 
 void
+bifang_scan_tell_left_out(BifangScan *s)
+{
+	if (s->has_told_left_out || bf_left_out_count(&s->count.left_out) == 0)
+		return;
+	s->has_told_left_out = true;
+	s->work->kind->tell_left_out(s);
+}
+
+/* A further pass would count the same lines again. A shared scan has only a part of them yet. */
+void
 bifang_scan_restart(BifangScan *s)
 {
 	bifang_scan_stop(s);
+	if (s->turn.shared == NULL)
+		bifang_scan_tell_left_out(s);
 	s->again |= s->count.units_read > 0;
 	if (s->again)
 		s->order = NULL;

@@ -178,6 +178,8 @@ extern void bifang_scan_restart_at(BifangScan *s, Snapshot snapshot, int64 sourc
 /* Nothing more is read until a restart: threads are joined, and the counters are complete. */
 extern void bifang_scan_stop(BifangScan *s);
 /* A scan that may use threads must have been stopped. */
+/* Tells the user of the lines that a stopped scan has left out, unless an earlier pass has. */
+extern void bifang_scan_tell_left_out(BifangScan *s);
 extern void bifang_scan_free(BifangScan *s);
 
 /* ---- about a scan ---- */

@@ -223,7 +223,6 @@ bifang_scan_read_file(BifangScan *s, BfArena *a, const BfScanUnit *u, const BfOp
 	read.kept = s->open.kept;
 	read.n_rows_estimated = u->rows;
 	read.counters = &s->open.count->parquet;
-	read.n_bad_records = &s->open.count->log.bad_records;
 	if (file->format->row_groups != NULL)
 	{
 		ask_footer(s, read.projection, &once);

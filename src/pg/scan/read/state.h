@@ -126,6 +126,7 @@ struct BifangScan
 	BifangStoredOrder *order;	 /* NULL: the rows come in any order */
 	BfKeep *keep;				 /* NULL: nothing is kept */
 	BfReadCounters count;
+	bool has_told_left_out;
 };
 
 #endif

@@ -34,7 +34,8 @@ bf_text_advice(BfArena *a, const BfFlatObstacles *o)
 	const char *list = with_option(a, "", "null_words", o->null_words);
 
 	if (o->n_words > 0 && o->last_lines == 0 && o->header_lines == 0)
-		return "If its words stand for NULL, list them in option null_words.";
+		return o->has_codes ? "That looks like a code or a remark, which needs text."
+							: "If its words stand for NULL, list them in option null_words.";
 	if (o->needs_type)
 		return "Unless its values are codes, declare its type.";
 	list = with_option(a, list, "number_symbols", o->number_symbols);

@@ -7,11 +7,11 @@
 #ifndef BF_READ_FORMAT_TEXT_LAYOUT_CHOICE_H
 #define BF_READ_FORMAT_TEXT_LAYOUT_CHOICE_H
 
-#include "base/map.h"
 #include "base/notices.h"
 #include "read/format/format.h"
+#include "read/format/text/spelling_choice.h"
 
-#define BF_CHOSEN_OPTIONS_MAX 6
+#define BF_CHOSEN_OPTIONS_MAX 5
 
 typedef struct BfChosenOption
 {
@@ -32,18 +32,17 @@ typedef struct BfLayoutChoice
 	BfArena *arena;
 	const BfFlatOptions *options;
 	bool infers_columns;
-	/* The first CSV file's layout, with the decimal separators and date orders of all files. */
-	BfFileSchema all;
+	BfFileSchema all; /* the first CSV file's layout */
 	bool has_delimiters;
 	bool has_headers;
-	bool has_titles; /* the files differ in their number of title lines */
-	BfMap commas;	 /* maps a column's name hash to whether any file has a decimal comma in it */
-	int64_t n_without_comma; /* number of columns in `commas` without a decimal comma */
+	bool has_titles;	   /* the files differ in their number of title lines */
+	BfSpellings spellings; /* the caller sets the columns before the choice is finished */
 	/* For each kind of uncertain guess, the first file that needed it, or NULL. */
 	const char *without_header;
 	const char *doubted_header;
 	const char *second_header;
 	const char *blank_delimiter;
+	const char *single_quotes;
 	const char *partial;
 	const char *single_object;
 } BfLayoutChoice;
@@ -52,8 +51,8 @@ typedef struct BfLayoutChoice
 extern BfStatus bf_layout_choice_add(BfLayoutChoice *c, const char *file, const BfFileSchema *own,
 									 BfError *err) BF_MUST_CHECK;
 /*
- * Chooses the table's options, and adds one notice that lists them and the uncertain guesses, if
- * there are any.
+ * Chooses the options of the table and of its columns, and adds one notice that lists them and the
+ * uncertain guesses, if there are any.
  */
 extern BfStatus
 bf_layout_choice_finish(const BfLayoutChoice *c, const char *table, BfChosenOptions *out,

@@ -105,7 +105,7 @@ open_file(BfArena *a, BfOpenFile *f, BfError *err)
 	BF_TRY(open_head(a, &f->access, &file, err));
 	f->own = file;
 	f->needs_columns = bf_flat_needs_columns(file);
-	if (bf_flat_doubts_title(file, &notice))
+	if (bf_flat_doubts_members(file, &notice))
 		BF_TRY_PTR(a, f->notice, bf_arena_memdup(a, &notice, sizeof notice), err);
 	return BF_OK;
 }
@@ -172,7 +172,7 @@ read_file(BfArena *a, const BfOpenFile *f, const BfFileRead *r, BfReader **out, 
 {
 	(void) a;
 	BF_TRY(settle_points(f, r, err));
-	bf_flat_count_bad_records(f->own, r->n_bad_records);
+	bf_flat_count_in(f->own, r->flat_counters);
 	return bf_flat_reader(f->own, r->projection, r->declared, r->piece, out, err);
 }
 

@@ -30,6 +30,7 @@ join_files(BifangWorklist *w, const BifangOptions *o)
 	*work = (BifangFilesWork){.set = {bifang_host(), format, pstrdup(o->location),
 									  bifang_hive_layout(o, w->pins->sources[0].path), files,
 									  (int32) n},
+							  .numbers = palloc_extended(n * sizeof(int32), MCXT_ALLOC_HUGE),
 							  .pruned = palloc0(n * sizeof(bool)),
 							  .checked = palloc0(n * sizeof(bool)),
 							  .foreign = palloc0(n * sizeof(bool))};
@@ -109,7 +110,7 @@ check_contents(const BifangWorklist *w)
 static void
 plan_files(BifangWorklist *w, uint32 prune)
 {
-	const BifangFilesWork *work = bifang_files_work(w);
+	BifangFilesWork *work = bifang_files_work(w);
 	BfScanPins left = {0};
 
 	(void) prune;
@@ -121,7 +122,11 @@ plan_files(BifangWorklist *w, uint32 prune)
 		if (work->pruned[i])
 			w->list.totals.pruned++;
 		else if (!work->foreign[i])
+		{
+			work->numbers[left.n_sources] = i;
 			left.sources[left.n_sources++] = w->pins->sources[i];
+		}
+	work->planned = left.sources;
 	BIFANG_CALL(bf_scan_plan_files, &w->list, &left, work->set.format->splits);
 }
 
@@ -144,7 +149,8 @@ statistics(const BifangWorklist *w, BfStatistics *k)
 #define LOCATION .location = "file, directory or glob", .needs_location = true
 #define FUNCTIONS                                                                            \
 	.open = open_files, .join = join_files, .prune = bifang_files_prune, .plan = plan_files, \
-	.open_unit = bifang_files_open_unit, .import = bifang_files_import
+	.open_unit = bifang_files_open_unit, .import = bifang_files_import,                      \
+	.tell_left_out = bifang_files_tell_left_out
 #define FOOTERS .look = bifang_files_look, .news = statistics_version, .known = statistics
 #define TEXT_OPTIONS (BF_OPTIONS_PLAIN_FILES | BF_OPTIONS_TEXT)
 

@@ -208,8 +208,11 @@ bifang_flat_declare(BifangFilesWork *work, const BifangOptions *o)
 		c->is_inferred =
 			co.inferred != NULL &&
 			strcmp(co.inferred, bifang_pg_type_text(att->atttypid, att->atttypmod)) == 0;
-		c->was_inferred = co.inferred != NULL;
+		c->was_inferred = co.inferred != NULL && (strcmp(co.inferred, "bigint") == 0 ||
+												  strcmp(co.inferred, "numeric") == 0);
+		c->number = att->attnum;
 		c->occurrence = co.occurrence;
+		bf_options_flat_column(&co, c);
 		c->member = (BfValueMember){
 			.unit = co.unit, .may_quote = bifang_may_read_all_rows(att->attrelid, att->attnum)};
 		if (co.member != NULL && bifang_format_takes(o->format, BF_OPTIONS_MEMBERS))

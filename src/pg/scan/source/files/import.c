@@ -63,6 +63,7 @@ import_table(BifangImport *im, BifangListing *listing, const char *name, const c
 		bifang_import_unread(name, location, "its file cannot be read", &err);
 		return;
 	}
+	im->spellings = found->spellings;
 	im->valid_json = bifang_format_takes(o.format, BF_OPTIONS_MEMBERS);
 	if (!bifang_import_begin(im, name, &found->schema) || !bifang_import_location(im, location))
 		return;

@@ -15,11 +15,13 @@
 typedef struct BifangFilesWork
 {
 	BfFileSet set;
-	int32 *declared;	   /* of a text format: BfFileColumn.declared, by attribute number */
-	bool *pruned;		   /* by the keys of its directories, for the current predicate */
-	bool *checked;		   /* it is known whether the file is of the table's type */
-	bool *foreign;		   /* it is not */
-	bool has_given_notice; /* of a file */
+	int32 *declared;			 /* of a text format: BfFileColumn.declared, by attribute number */
+	bool *pruned;				 /* by the keys of its directories, for the current predicate */
+	bool *checked;				 /* it is known whether the file is of the table's type */
+	bool *foreign;				 /* it is not */
+	const BfScanSource *planned; /* the sources of the current plan */
+	int32 *numbers;				 /* for each of those, its position among all sources */
+	bool has_given_notice;		 /* of a file */
 } BifangFilesWork;
 
 static inline BifangFilesWork *
@@ -65,6 +67,7 @@ extern const BfFlatOptions *bifang_flat_options(const BifangOptions *o);
 extern void bifang_flat_declare(BifangFilesWork *work, const BifangOptions *o);
 
 /* schema.c */
+extern void bifang_files_send(int elevel, const BfNotices *notices);
 /* In the current context, and with notices about `table`. Returns NULL if a file cannot be read. */
 extern const BfInference *bifang_files_schema(BifangListing *listing, const BifangOptions *o,
 											  const char *table, List *paths, BfError *err);
@@ -102,6 +105,7 @@ extern void bifang_files_remember(const BifangWorklist *w, const BfScanSource *s
 extern bool bifang_files_remembered(const BfFileKey *key, int64 *rows);
 
 /* unit.c */
+extern void bifang_files_tell_left_out(const BifangScan *s);
 extern void bifang_files_open_unit(BifangScan *s, BfArena *a, BfScanUnit *u);
 extern BfStatus bifang_files_announce_unit(BifangScan *s, BfArena *a, const BfScanUnit *u,
 										   int64 *bytes, BfError *err);

@@ -20,8 +20,8 @@ can_read_as(BfType from, BfType as)
 		   bifang_out_can_read(&(BfField){.type = from}, typid, typmod);
 }
 
-static void
-send_all(int elevel, const BfNotices *notices)
+void
+bifang_files_send(int elevel, const BfNotices *notices)
 {
 	for (const BfNotice *n = notices->first; n != NULL; n = n->next)
 		ereport(elevel, (errmsg("%s", bifang_shown(n->message)),
@@ -47,7 +47,7 @@ bifang_files_schema(BifangListing *listing, const BifangOptions *o, const char *
 		work.set.declared.options = bifang_flat_options(o);
 	if (bf_infer(a, &work.set, can_read_as, bifang_to_utf8(table), found, err) != BF_OK)
 		return NULL;
-	send_all(NOTICE, &found->notices);
-	send_all(WARNING, &found->warnings);
+	bifang_files_send(NOTICE, &found->notices);
+	bifang_files_send(WARNING, &found->warnings);
 	return found;
 }

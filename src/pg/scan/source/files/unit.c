@@ -5,7 +5,9 @@
 
 #include "pg/scan/read/unit.h"
 #include "pg/scan/read/worklist.h"
+#include "pg/server/encoding.h"
 #include "pg/server/error.h"
+#include "pg/server/host.h"
 
 /* Returns one field for each vector of the scan. */
 static const BfSchema *
@@ -64,7 +66,10 @@ open_file(BifangScan *s, BfArena *a, const BfScanUnit *u, BfProjection *projecti
 {
 	BifangFilesWork *work = bifang_files_work(s->work);
 	BfRowFilter filter;
-	BfFileRead read = {.projection = projection, .filter = &filter};
+	BfFileRead read = {.projection = projection,
+					   .filter = &filter,
+					   .flat_counters = {&s->open.count->log.bad_records, &s->open.count->left_out,
+										 work->numbers[u->source - work->planned]}};
 	BfOpenFile *file =
 		BIFANG_RESULT(BfOpenFile *, bifang_unit_open, s->work, a, u, &s->open.count->io);
 
@@ -101,6 +106,18 @@ bifang_files_open_unit(BifangScan *s, BfArena *a, BfScanUnit *u)
 		}
 	}
 	open_file(s, a, u, projection);
+}
+
+void
+bifang_files_tell_left_out(const BifangScan *s)
+{
+	const BfLeftOut *lines = &s->count.left_out;
+	BfNotices notices = {.arena = bifang_arena(s->cxt, "lines left out", BIFANG_ARENA_MAX_SCAN)};
+
+	bf_left_out_tell(lines, s->work->files->files[lines->first.file],
+					 s->work->files->declared.options, bifang_to_utf8(s->relname), &notices);
+	bifang_files_send(NOTICE, &notices);
+	bifang_arena_free(notices.arena);
 }
 
 /* A predicate is made for each file's own types when the file is opened. Without it, row groups

@@ -1,0 +1,90 @@
+/*
+ * read/flat/utf8_check.c: whether a file of a table with a code page is in UTF-8; see internal.h.
+ *
+ * Text in a code page is seldom valid UTF-8 for more than a character or two. A file is in UTF-8
+ * if it is valid up to its end, or for a long way after its first characters.
+ */
+#include "read/flat/internal.h"
+
+#include "base/ascii.h"
+
+/* So many characters are no chance, even before the end of a file, or in an encoding with pairs. */
+#define CHARACTERS_SURE 8
+#define READ_BYTES ((size_t) 1 << 20)
+
+typedef struct Evidence
+{
+	int64_t weight;	   /* of the valid characters beyond ASCII; -1 after an invalid byte */
+	int32_t rest;	   /* continuation bytes that the last character still needs */
+	bool after_letter; /* the last byte was a letter of ASCII */
+} Evidence;
+
+/* After a letter of ASCII, UTF-8 has a Latin letter, an accent or a sign. Other pairs of bytes
+ * there are a word's last letter and a sign in a code page, such as a capital E acute and a quote.
+ */
+static bool
+may_follow_letter(uint8_t lead)
+{
+	return lead <= 0xc8 || lead == 0xcc || lead == 0xe1 || lead == 0xe2;
+}
+
+/* Three bytes of a character are much less likely to be chance than two. */
+static void
+weigh(Evidence *e, const uint8_t *p, size_t n)
+{
+	for (const uint8_t *end = p + n; p < end && e->weight >= 0;
+		 e->after_letter = bf_ascii_letter(*p++))
+		if (e->rest > 0 ? *p >> 6 != 2 : *p >= 0x80 && (*p < 0xc2 || *p > 0xf4))
+			e->weight = -1;
+		else if (e->rest > 0)
+			e->rest--;
+		else if (*p >= 0x80)
+		{
+			e->rest = 1 + (*p >= 0xe0) + (*p >= 0xf0);
+			if (!e->after_letter || may_follow_letter(*p))
+				e->weight += *p >= 0xe0 ? CHARACTERS_SURE / 2 : 1;
+		}
+}
+
+/* Reads one block more than is needed to be sure, so that the answer does not depend on the size
+ * of the caller's window. */
+static BfStatus
+check_file(BfArena *a, const BfiTextInput *in, bool *out, BfError *err)
+{
+	Evidence e = {0};
+	BfFileStream *stream;
+	size_t n = READ_BYTES;
+	uint8_t *block;
+
+	BF_TRY(bf_file_stream_open(a, in->source, &stream, err));
+	BF_NEW_RAW(a, block, READ_BYTES, err);
+	for (bool was_sure = false; n == READ_BYTES && e.weight >= 0 && !was_sure;)
+	{
+		was_sure = e.weight >= CHARACTERS_SURE;
+		BF_TRY(bf_check_cancel(bf_arena_host(a), err));
+		BF_TRY(bf_file_stream_read(stream, block, READ_BYTES, &n, err));
+		weigh(&e, block, n);
+	}
+	*out = e.weight >= CHARACTERS_SURE ||
+		   (e.weight > 0 && e.rest == 0 && in->options->code_pairs == NULL);
+	return BF_OK;
+}
+
+BfStatus
+bfi_is_utf8(const BfiTextInput *in, const BfBuffer *first, bool *out, BfError *err)
+{
+	Evidence e = {0};
+	BfStatus status;
+	BfArena *a;
+
+	*out = false;
+	weigh(&e, first->data, first->len < READ_BYTES ? first->len : READ_BYTES);
+	if (e.weight < 0)
+		return BF_OK;
+	a = bf_arena_new(first->host, "check of an encoding", BFI_SCRATCH_BYTES_MAX);
+	if (a == NULL)
+		BF_FAIL(err, BF_ERR_NOMEM, "out of memory");
+	status = check_file(a, in, out, err);
+	bf_arena_free(a);
+	return status;
+}
