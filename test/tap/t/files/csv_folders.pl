@@ -102,8 +102,13 @@ for my $case ([ 'WIN1252', 'cp1252', "Ren\x{e9}e" ], [ 'SJIS', 'cp932', "\x{6771
 	my %files = ('a.csv' => encode($encoding, "name,n\n$name,1\n"), 'b.csv' => "name,n\nAnn,2\n", 'c.csv' => encode('UTF-8', "\x{feff}name,n\n$name,3\n"));
 
 	like(folder(\%files, 'name text, n int', "encoding '$option'"), qr/\A(?:[(].*[)]\n?){3}\z/x, "$option goes with ASCII, and with UTF-8 that has a byte order mark");
-	like(folder({ %files, 'd.csv' => encode('UTF-8', "name,n\n" . "Bo,4\n" x $_ . "$name,5\n") }, 'name text, n int', "encoding '$option'"),
-		qr/d[.]csv":[ ]the[ ]file[ ]is[ ]in[ ]UTF-8/x, "but other UTF-8 is refused, after $_ rows") for 0, 30_000;
+	for my $n_rows (0, 300_000)
+	{
+		folder({ %files, 'd.csv' => encode('UTF-8', "name,n\n" . "Bo,4\n" x $n_rows . "$name,5\n") }, 'n int', "encoding '$option'");
+		is(said(q{ALTER TABLE f ADD name text; SELECT count(DISTINCT name), sum(n) FROM f WHERE n IN (1, 3, 5)}), '1|9', "and with other UTF-8, after $n_rows rows");
+	}
+	folder({ 'a.csv' => encode('UTF-8', "name,n\n$name,1\n") . "Bo,4\n" x 300_000 . encode($encoding, "$name,1\n") }, 'n int', "encoding '$option'");
+	is(said('SELECT count(*) FROM f'), 300_002, 'a character that is UTF-8 by chance does not decide');
 }
 
 # ---- a first line that can be data

@@ -2,52 +2,24 @@
 # The options' effect on one file, its pieces and its encodings is in test/unit/test_read_flat.c.
 use strict;
 use warnings;
-use File::Path qw(make_path remove_tree);
+use File::Path qw(remove_tree);
 use PostgreSQL::Test::Utils;
 use Test::More;
-use Lake;
+use FlatFiles qw(flat_files said add last_file rows create options types has);
 
-my $node = new_lake('layout', fsync => 'off', 'bifang.worker' => 'off', init => [ extra => [qw(-E UTF8 --locale=C)] ], timezone => 'UTC');
-my $dir = PostgreSQL::Test::Utils::tempdir() . '/f';
-my $n_files = 0;
+my ($node, $dir) = flat_files('layout');
 
-# The rows, and after them the messages.
-sub said { my ($sql) = @_; return join "\n", grep { $_ ne q{} } (outcome($node, $sql))[ 1, 2 ]; }
-sub add { my ($text) = @_; return append_to_file(sprintf('%s/%03d', $dir, ++$n_files), $text); }
-sub rows { my ($before) = @_; return said(($before // q{}) . 'TABLE f') =~ s/\n/;/grx; }
-
-# Makes the table f over a new folder, and returns the messages.
-sub create
-{
-	my ($files, $columns, @options) = @_;
-	my @texts = ref $files ? @{$files} : $files;
-	my $options = join ', ', "location '$dir'", (grep { /\A[{[]/x } @texts) ? "format 'json'" : "format 'csv'", @options;
-
-	remove_tree($dir);
-	make_path($dir);
-	add($_) for @texts;
-	return said("SET client_min_messages = warning; DROP FOREIGN TABLE IF EXISTS f; RESET client_min_messages; CREATE FOREIGN TABLE f ($columns) SERVER lake OPTIONS ($options)");
-}
-
-sub read_as { my @arguments = @_; create(@arguments); return rows(); }
-sub options { my ($table) = @_; return said(q{SELECT ftoptions[3:] FROM pg_foreign_table WHERE ftrelid = '} . ($table // 'f') . q{'::regclass}); }
-sub types { return said(q{SELECT string_agg(format_type(atttypid, atttypmod), ',' ORDER BY attnum) FROM pg_attribute WHERE attrelid = 'f'::regclass AND attnum > 0}); }
-
-sub has
-{
-	my ($text, $parts, $name) = @_;
-	my $pattern = join '.*', map { quotemeta } @{$parts};
-
-	return like($text, qr/$pattern/sx, $name);
-}
+# The NOTICEs of queries are in left_out.pl.
+my $quiet = 'SET client_min_messages = warning;';
+sub read_as { my @arguments = @_; create(@arguments); return rows($quiet); }
 
 # ---- one decision
 
 my $german = "Report\n\nid;amount;day\n1;1.234,5;31.01.2026\n";
-my $decided = '{delimiter=;,header=true,skip_lines=2,"decimal_separator=,",date_order=dmy,"inferred_options=delimiter, header, skip_lines, decimal_separator, date_order"}';
+my $decided = '{delimiter=;,header=true,skip_lines=2,"inferred_options=delimiter, header, skip_lines"}';
 for my $columns (q{}, 'id int, amount numeric, day date')
 {
-	is(create($german, $columns) =~ s/\A.*?NOTICE:\s+//rx, q{table "f" gets the options delimiter ';', header 'true', skip_lines '2', decimal_separator ',', date_order 'dmy'},
+	is(create($german, $columns) =~ s/\A.*?NOTICE:\s+//rx, q{table "f" gets the options delimiter ';', header 'true', skip_lines '2', decimal_separator ',' for "amount", date_order 'dmy' for "day"},
 		"one NOTICE has the layout of ($columns)");
 	is(options(), $decided, '... which is stored');
 }
@@ -58,14 +30,14 @@ add("id;amount;day\n2;2.500;01.02.2026\n");
 add("One\nTwo\nThree\nid;amount;day\n3;1;03.02.2026\n");
 add("id;amount;day\n4;2.5;01/31/2026\n5;2.500;02/01/2026\n");
 add("6,7.5,2026-01-01\n");
-is(rows(), '1|1234.5|2026-01-31;2|2500|2026-02-01;3|1|2026-02-03;4|2.5|2026-01-31;5|2.500|2026-02-01;6|7.5|2026-01-01',
+is(rows($quiet), '1|1234.5|2026-01-31;2|2500|2026-02-01;3|1|2026-02-03;4|2.5|2026-01-31;5|2.500|2026-02-01;6|7.5|2026-01-01',
 	'the decision settles a later file, unless that shows another layout');
 add("id,amount,day\n7,1,01/02/2026\n");
 has(rows(), [ 'day or the month first', '"date_order"' ], 'a file from another source has no part in it');
 has(rows(q{ALTER FOREIGN TABLE f OPTIONS (date_order 'dmy');}), ['01/31/2026 has day and month in another order'], 'ADD makes an inferred option the user\'s, which holds for all files');
 has(said(q{ALTER TABLE f OPTIONS (date_order 'mdy')}), ['more than once'], '... and then an ordinary one');
 said(q{ALTER FOREIGN TABLE f OPTIONS (DROP skip_lines, SET delimiter ';')});
-has(options(), ['"inferred_options=header, decimal_separator"'], '... as do SET and DROP');
+has(options(), ['inferred_options=header,'], '... as do SET and DROP');
 
 is(create([], 'id int, day date'), q{}, 'declared columns may come before their files');
 add("day|id\n31/01/2026|1\n");
@@ -87,8 +59,6 @@ has(rows(), [ 'line 1', '"skip_lines" skips it' ], 'skip_lines does not cost a f
 
 my $days = "day,n\n" . "01/02/2026,1\n" x 1500 . "13/02/2026,1\n";
 create($days, $_) and is(said('SELECT min(day) FROM f'), '2026-02-01', "a date far down decides for ($_)") for q{}, 'day date';
-is(read_as("a;b;c;d\n1.234;7,25;01/02/2026;01/31/2026\n", q{}), '1234|7.25|2026-01-02|2026-01-31', 'so does the next column');
-has(create("lat;price\n48.137;7,25\n", $_), [ 'NOTICE', 'read as thousands' ], "... with a NOTICE for ($_)") for q{}, 'lat float8, price numeric';
 
 # ---- a failure
 
@@ -99,7 +69,7 @@ for my $case ([ "a,b\n1,2\n3\n", 'line 3', '"skip_last_lines"' ], [ q{}, 'cannot
 	has(create($files, q{}), [ 'ERROR', @parts ], "CREATE fails: $parts[0]");
 }
 is(said(q{SELECT to_regclass('f') IS NULL}), 't', '... and leaves no table');
-has(said("CREATE FOREIGN TABLE f () SERVER lake OPTIONS (location '$dir/@{[ sprintf '%03d', $n_files ]}')"), [ 'ERROR', '"format"' ], 'a forgotten format is named');
+has(said("CREATE FOREIGN TABLE f () SERVER lake OPTIONS (location '@{[ last_file() ]}')"), [ 'ERROR', '"format"' ], 'a forgotten format is named');
 has(create("a\n1\n", q{}, $_), [ 'ERROR', (split /[ ]/x)[0] ], "$_ is refused") for q{skip_lines '-1'}, q{date_format '%d/%m/%y'}, q{date_format 'yyyy-MM-dd HH:mm'}, q{array_path 'a'};
 
 # ---- columns that become text: the NOTICE's options read them
@@ -116,7 +86,7 @@ for my $case (
 	has(create($text, q{}), [ 'NOTICE', 'is text', '"x" has the value ' . $values->[0] =~ tr/"//dr, "It needs $option." ], "$values->[0] names $option");
 	is(read_as($text, q{}, $option) =~ s/[|]1//grx, $expected, '... which reads it');
 }
-has(create([ "x,k\n1,1\n", "x,k\nNA,1\n" ], q{}), ["value NA in \"$dir/" . sprintf '%03d', $n_files], 'the value can be in another file');
+has(create([ "x,k\n1,1\n", "x,k\nNA,1\n" ], q{}), [ 'value NA in "' . last_file() ], 'the value can be in another file');
 unlike(create("x,k\nAnn,1\n7,1\nBo,1\n", q{}), qr/is[ ]text/x, 'a column of words needs no NOTICE');
 is(read_as("tel;ip;n\n612 345 678;192.168.100.200;1.234\n", q{}, q{decimal_separator ','}), '612 345 678|192.168.100.200|1234', 'the option makes no number of a code');
 has(read_as("k,x\n1,$_->[0]\n", "k int, x $_->[1]"), [ 'ERROR', "HINT", $_->[2] ], "$_->[0] in a declared column names $_->[2]")
@@ -161,7 +131,7 @@ is(read_as(qq({"n":"NA","d":"5-Jan-26"}\n{"n":1}), q{}, q{null_words 'NA'}, q{da
 # ---- bad records
 
 create("id,n\n1,2\n2,x\n3\n4,\"5\n5,6\n", 'id int, n int, value_error text', q{bad_records 'skip'});
-is(said('SELECT count(*) FROM f; SELECT sum(id) FROM f; SELECT sum(n) FROM f'), "2\n6\n8", 'all queries skip the same records');
+is(said("$quiet SELECT count(*) FROM f; SELECT sum(id) FROM f; SELECT sum(n) FROM f"), "2\n6\n8", 'all queries skip the same records');
 has(said('EXPLAIN (ANALYZE) TABLE f'), ['Bad Records: 3'], '... and count them');
 has(rows(q{ALTER FOREIGN TABLE f OPTIONS (SET bad_records 'null');}), [ '1|2|;||line 3, column "n"', ';||line 4: the record has 1', ';||line 5: a quote', ';5|6|' ], 'value_error has the reasons');
 has(read_as(qq({"a":1}\n{"a":\n{"a":3}\n), q{}, q{bad_records 'null'}), ['1|;|line 2: invalid JSON;3|'], '... also as an inferred column');

@@ -1,0 +1,114 @@
+# Evidence belongs to its column: what CREATE stores for each column, what it says, and how a user corrects it.
+use strict;
+use warnings;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use FlatFiles qw(flat_files said add last_file rows create read_as options column_options types has);
+
+my ($node, $dir) = flat_files('evidence');
+
+# ---- numbers
+
+for my $columns (q{}, 'id int, price numeric, lat float8')
+{
+	has(create("id;price;lat\n1;2,50;48.137\n", $columns), [ q{decimal_separator ',' for "price"}, 'Column "lat": no value shows', 'HINT' ], "CREATE names the column in doubt for ($columns)");
+	has(rows(), [ 'ERROR', 'column "lat"', '48.137 can have', 'of the column' ], "... which another column's comma does not decide");
+	is(rows(q{ALTER TABLE f ALTER lat OPTIONS (decimal_separator '.');}), '1|2.50|48.137', '... but its own option');
+	add("id;price;lat\n2;1.200;1.200\n");
+	is(said('SELECT price, lat::float8 FROM f WHERE id = 2'), '1200|1.2', '... also in a later file');
+}
+create("id;price;lat\n1;2,50;48.13\n", q{});
+add("id;price;lat\n2;1.200;48.137\n");
+is(rows(), '1|2.50|48.13;2|1200|48.137', 'each column keeps its own separator');
+for my $lat (q{}, 48)
+{
+	create("id;price;lat\n1;2,50;$lat\n", $lat ? q{} : 'id int, price numeric, lat numeric');
+	add("id;price;lat\n2;2,50;48.137\n");
+	has(rows(), [ 'ERROR', '48.137 can have' ], "a column that had only '$lat' takes no separator");
+}
+has(read_as("lat;price\n48.5;2,500\n", q{}), [ 'ERROR', '2,500 can have' ], 'between semicolons, a point makes no thousands either');
+for my $case ([ "a;b\n2,50;1,659\n", q{}, '2.50|1.659' ], [ "a;b\n2.5;48.137\n", q{}, '2.5|48.137' ], [ "a;b\n2,50;1.200\n", 'a numeric, b int', '2.50|1200' ],
+	[ qq{a,b\n2.5,"1,200"\n}, 'a numeric, b numeric', '2.5|1200' ], [ "a,b\n31/01/2026,02/03/2026\n", q{}, '2026-01-31|2026-03-02' ])
+{
+	my ($text, $columns, $expected) = @{$case};
+
+	has(create($text, $columns), [ 'NOTICE', 'Column "b"', 'as other columns have', 'HINT' ], 'a NOTICE names the column that follows another in ' . $text =~ s/\n/ /grx);
+	is(rows(), $expected, '... and reads it');
+}
+
+# ---- dates
+
+has(create("id,a,b\n1,31.01.2026,02/03/2026\n", q{}), [ q{date_order 'dmy' for "a"}, 'Column "b": no value shows' ], 'a date in another spelling decides nothing');
+has(rows(), [ 'ERROR', 'column "b"', '"date_order"' ], '... so the query asks');
+is(rows(q{ALTER TABLE f ALTER b OPTIONS (date_order 'mdy');}), '1|2026-01-31|2026-02-03', '... for the option of the column');
+is(read_as(qq({"d":null}\n{"d":"03/02/2026"}\n{"d":"31/01/2026"}\n), 'd date'), ';2026-02-03;2026-01-31', 'in JSON, a date settles the others of its column');
+add('{"d":"04/02/2026"}');
+is(said('SELECT count(*) FROM f WHERE d = \'2026-02-04\''), 1, '... and those of later files');
+create([], 'd date');
+said(q{ALTER TABLE f OPTIONS (SET format 'json')});
+add(qq({"d":"03/02/2026"}\n{"d":"31/01/2026"}\n));
+add(qq({"d":"01/31/2026"}\n{"d":"31/01/2026"}\n));
+is(rows(), '2026-02-03;2026-01-31;2026-01-31;2026-01-31', '... also in files that came after the table, unless they have both orders');
+
+# ---- corrections
+
+my $both = "a;b\n1,5;31.01.2026\n";
+my $stored = 'a:decimal_separator=, inferred_options=decimal_separator;b:date_order=dmy inferred_options=date_order';
+create($both, 'a numeric, b date');
+is(column_options(), $stored, 'the options stand on the columns');
+$node->command_ok([ 'pg_dump', '-t', 'f', '-f', "$dir.sql", 'postgres' ], 'a dump');
+is(said('DROP FOREIGN TABLE f;' . slurp_file("$dir.sql")) . column_options(), $stored, '... restores them');
+add("a;b\n1.5;01.31.2026\n");
+is(rows(), '1.5|2026-01-31;1.5|2026-01-31', 'a later file can show another spelling');
+has(rows(q{ALTER TABLE f ALTER a OPTIONS (decimal_separator ',');}), [ 'ERROR', '1.5 has another decimal separator' ], "... but not against a user's option");
+for my $case ([ q{OPTIONS (date_order 'mdy')}, 1 ], [ q{OPTIONS (SET date_order 'mdy')}, 1 ], [ 'OPTIONS (DROP date_order)', 0 ], [ 'ALTER b OPTIONS (DROP date_order)', 0 ],
+	[ q{DROP b, OPTIONS (date_order 'mdy')}, 1 ])
+{
+	my ($change, $has_option) = @{$case};
+
+	create($both, 'a numeric, b date');
+	is(said("ALTER TABLE f $change") . column_options(), $stored =~ s/;.*//rx, "$change replaces the inferred option of the column");
+	is(options() =~ /date_order=mdy/x ? 1 : 0, $has_option, '... on the table');
+}
+create($both, 'a numeric, b date');
+said("ALTER TABLE f OPTIONS (SET location '$dir/')");
+is(column_options(), q{}, 'a new location drops them');
+create("a;b\n1.200;2,5\n", 'a numeric, b numeric', q{decimal_separator ','}, q{header 'true'}, q{inferred_options 'decimal_separator'}, q{delimiter ';'});
+is(rows(), '1200|2.5', 'a table that release 0.5 has stored keeps its one separator');
+
+# ---- names
+
+for my $columns (q{}, 'qty int, price int')
+{
+	create("qty,price\n1,20\n", $columns, q{header 'true'});
+	add("unit_price,quantity\n30,2\n");
+	has(rows(), [ 'ERROR', "none of the table's columns", '"match_by_name"' ], "a table that was bound by names takes no positions, with ($columns)");
+	is(rows('ALTER TABLE f OPTIONS (DROP match_by_name);'), '1|20;30|2', '... unless the user says so');
+}
+is(read_as("x,y\n1,20\n", 'qty int, price int', q{header 'true'}), '1|20', 'a header with other names from the start is skipped');
+create("qty,price\n1,20\n", q{}, q{header 'true'});
+is(rows('ALTER TABLE f RENAME qty TO a; ALTER TABLE f RENAME price TO b;'), '1|20', '... as after renaming all columns');
+
+create('{"id":1,"amount":5}', q{});
+add('{"id":2}');
+is(rows(), '1|5;2|', 'a member can be missing');
+add('{"id":3,"total":7}');
+has(rows(), [ '3|;', 'NOTICE', last_file(), 'column "amount"', 'member total', '"missing_columns"' ], 'a member that may have been renamed gets a NOTICE');
+is(rows(q{ALTER TABLE f OPTIONS (missing_columns 'per_file');}), '1|5;2|;3|', '... until the option allows it');
+
+# ---- advice
+
+has(create($_, q{}), [ 'NOTICE', 'no value yet', 'Column "fee"' ], 'a column without values gets a NOTICE') for "id,fee\n1,\n2,\n", '{"id":1,"fee":null}';
+for my $codes ([ 'A/5 21171', 113_803, 373_450 ], [ '193518217X', '1935182170', '1935182171' ], [ qw(a b c d), 1 .. 5 ])
+{
+	my $notice = create("k,code\n" . join(q{}, map { "1,$_\n" } @{$codes}), q{});
+
+	ok($notice =~ /is[ ]text/x && $notice !~ /null_words/x, "$codes->[0] is no word for NULL") or diag $notice;
+}
+has(create("k,x\n1,unknown\n2,5\n3,unknown\n4,6\n5,7\n", q{}), ['null_words'], 'a repeated word may be one');
+has(read_as('{"id":1}', 'doc jsonb'), [ 'ERROR', q{member '$'} ], 'a table of whole objects is told its option');
+is(read_as('{"id":1}', q{doc jsonb OPTIONS (member '$')}), '{"id": 1}', '... which reads them');
+has(create("id,name\n1,'Ann'\n2,'Bo'\n", $_), [ 'NOTICE', 'single quotes', q{"quote" set to ''''} ], "single quotes name their option for ($_)") for q{}, 'id int, name text';
+is(read_as("id,name\n1,'Ann'\n", q{}, q{quote ''''}), '1|Ann', '... which removes them');
+unlike(create("id,name\n1,'Allo'\n2,Bo\n", q{}), qr/single/x, 'one value in single quotes is a text');
+done_testing();
