@@ -23,9 +23,9 @@
 #define BAD_BYTES "invalid byte sequence for encoding \"%s\": %s"
 
 #define CREATE_HINT "Run CREATE EXTENSION bifang_fdw in this database."
-#define TABLE_HINT(format)                                                                    \
+#define TABLE_HINT(option)                                                                    \
 	"A foreign table finds the columns itself: CREATE FOREIGN TABLE t () SERVER ... OPTIONS " \
-	"(format '" format "', location '...')."
+	"(" option ", location '...')."
 #define COPY_HINT                                                                                 \
 	"COPY reads a single uncompressed file. For a compressed file or a pattern, run CREATE "      \
 	"FOREIGN TABLE f () SERVER ... OPTIONS (format 'csv', location '...'), and then INSERT INTO " \
@@ -119,14 +119,14 @@ static const struct
 	{"extension \"%s\" is not available", "bifang", NULL, "The extension is named bifang_fdw."},
 	{NO_WRAPPER, "bifang", NULL, "The wrapper is named bifang_fdw."},
 	{NO_METHOD, "bifang_fdw", NULL, "For a lake table, write USING bifang."},
-	{NO_FUNCTION, "read_csv", NULL, TABLE_HINT("csv")},
-	{NO_FUNCTION, "read_csv_auto", NULL, TABLE_HINT("csv")},
-	{NO_FUNCTION, "read_json", NULL, TABLE_HINT("json")},
-	{NO_FUNCTION, "read_json_auto", NULL, TABLE_HINT("json")},
+	{NO_FUNCTION, "read_csv", NULL, TABLE_HINT("format 'csv'")},
+	{NO_FUNCTION, "read_csv_auto", NULL, TABLE_HINT("format 'csv'")},
+	{NO_FUNCTION, "read_json", NULL, TABLE_HINT("format 'json'")},
+	{NO_FUNCTION, "read_json_auto", NULL, TABLE_HINT("format 'json'")},
 	{NO_FUNCTION, "read_parquet", NULL,
-	 "Write bifang.read_parquet('...') AS (name type, ...). " TABLE_HINT("parquet")},
+	 "Write bifang.read_parquet('...') AS (name type, ...). " TABLE_HINT("format 'parquet'")},
 	{"a column definition list is required for functions returning \"record\"", NULL,
-	 calls_read_parquet, "Add AS (name type, ...) after the call. " TABLE_HINT("parquet")},
+	 calls_read_parquet, "Add AS (name type, ...) after the call. " TABLE_HINT("format 'parquet'")},
 	{"could not open file \"%s\" for reading: %m", NULL, names_pattern, COPY_HINT},
 	/* The second bytes of gzip and of zstd. */
 	{BAD_BYTES, "0x8b", is_in_first_line, COPY_HINT},

@@ -255,11 +255,3 @@ bfi_date_reformat(const char *format, BfView text, char room[BFI_SCALAR_BYTES])
 	}
 	return iso;
 }
-
-bool
-bfi_date_needs_order(BfView text)
-{
-	BfiDateParts d = {0};
-
-	return bfi_date_next(text, &d) && d.all.ptr == text.ptr;
-}

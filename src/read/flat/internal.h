@@ -286,6 +286,9 @@ typedef struct BfiDateParts
  * *d starts zeroed. Returns false if there is no further date.
  */
 extern bool bfi_date_next(BfView text, BfiDateParts *d);
+/* True if the text begins with three numbers and the first is not a year, so that the order of day
+ * and month matters. */
+extern bool bfi_date_needs_order(BfView text);
 /* Returns the type that a text suggests, one of the types listed at BfFlatGuess.schema. */
 extern BfKind bfi_text_kind(BfView text);
 /* True for a number that bfi_text_kind() calls a string, such as 007, 1e5 or Infinity. */
@@ -321,9 +324,6 @@ extern bool bfi_number_find_symbols(BfView text, char list[BF_FLAT_LIST_BYTES]);
 /* Rewrites a date that matches the format in ISO order, in `room`. The result's `ptr` is NULL if it
  * does not match. */
 extern BfView bfi_date_reformat(const char *format, BfView text, char room[BFI_SCALAR_BYTES]);
-/* True if the text begins with three numbers and the first is not a year, so that the order of day
- * and month matters. */
-extern bool bfi_date_needs_order(BfView text);
 
 /* ---- why an inferred column is text (obstacles.c) ---- */
 

@@ -154,6 +154,14 @@ bfi_date_next(BfView text, BfiDateParts *d)
 	return false;
 }
 
+bool
+bfi_date_needs_order(BfView text)
+{
+	BfiDateParts d = {0};
+
+	return bfi_date_next(text, &d) && d.all.ptr == text.ptr;
+}
+
 static bool
 to_lower(BfView text, char lower[TIME_BYTES_MAX])
 {
