@@ -49,6 +49,7 @@ bf_options_flat_column(const BfColumnOptions *o, BfFlatColumn *out)
 
 	separator->decimal_separator = (uint8_t) o->decimal_separator;
 	order->date_order = o->date_order;
+	out->has_inferred_options = o->inferred_options != NULL;
 }
 
 bool

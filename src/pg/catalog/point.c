@@ -272,7 +272,7 @@ refuse_time(const BifangOptions *o, const BfIceMetadata *m, const BfError *why)
 				 ? errdetail("Its earliest snapshot is of %s.",
 							 timestamptz_to_str((Max(earliest, 0) - BIFANG_UNIX_MSECS) * 1000))
 				 : errdetail("It has not been flushed yet."),
-			 errhint("bifang.snapshots() lists the times that can be read.")));
+			 errhint("bifang.history() lists the times that can be read.")));
 }
 
 /* Finds the point in the table's metadata, or else in its archive. */

@@ -11,6 +11,8 @@
 #include "miscadmin.h"
 #include "storage/lock.h"
 #include "tcop/tcopprot.h"
+#include "utils/formatting.h"
+#include "utils/lsyscache.h"
 
 #include "base/ascii.h"
 #include "pg/catalog/option/options.h"
@@ -40,43 +42,61 @@ is_of_name(char c)
 static bool
 has_word(const char *text, const char *word)
 {
-	for (const char *p = text; p != NULL && (p = strstr(p, word)) != NULL; p++)
+	for (const char *p = text; word[0] != '\0' && (p = strstr(p, word)) != NULL; p++)
 		if ((p == text || !is_of_name(p[-1])) && !is_of_name(p[strlen(word)]))
 			return true;
 	return false;
 }
 
-/* These errors name no table. But the parser has locked it, and the transaction is not aborted
- * yet. */
-static bool
-has_locked_table(const char *with_option)
+static const char *
+lower_query(void)
 {
+	return debug_query_string != NULL ? asc_tolower(debug_query_string, strlen(debug_query_string))
+									  : "";
+}
+
+/* Some errors name no table. But the parser has locked it, and the transaction is not aborted yet.
+ */
+static List *
+locked_tables(void)
+{
+	List *tables = NIL;
+
 	bifang_foreach_oid (relid, IsTransactionState() ? bifang_foreign_tables(InvalidOid) : NIL)
 	{
 		LOCKTAG tag;
 
 		SET_LOCKTAG_RELATION(tag, MyDatabaseId, relid);
-		if (!bifang_lock_held(&tag, AccessShareLock) || !bifang_table_is_ours(relid))
-			continue;
-		if (with_option == NULL)
-			return true;
-		bifang_foreach_node (DefElem, option, GetForeignTable(relid)->options)
-			if (strcmp(option->defname, with_option) == 0)
-				return true;
+		if (bifang_lock_held(&tag, AccessShareLock) && bifang_table_is_ours(relid))
+			tables = lappend_oid(tables, relid);
 	}
-	return false;
+	return tables;
 }
 
 static bool
 reads_our_table(const ErrorData *e)
 {
-	return has_locked_table(NULL);
+	return locked_tables() != NIL;
 }
 
+/* No parse tree is left, so the query's text must have the table, and its key after GROUP BY. */
 static bool
-reads_keyed_table(const ErrorData *e)
+groups_by_key(const ErrorData *e)
 {
-	return has_locked_table("primary_key");
+	const char *query = lower_query();
+	const char *groups = strstr(query, "group by");
+
+	bifang_foreach_oid (relid, groups != NULL ? locked_tables() : NIL)
+		bifang_foreach_node (DefElem, option, GetForeignTable(relid)->options)
+		{
+			const char *key = defGetString(option);
+
+			if (strcmp(option->defname, "primary_key") == 0 &&
+				has_word(query, get_rel_name(relid)) &&
+				has_word(groups, pnstrdup(key, strcspn(key, ", "))))
+				return true;
+		}
+	return false;
 }
 
 static bool
@@ -90,7 +110,7 @@ is_about_foreign_table(const ErrorData *e)
 static bool
 calls_read_parquet(const ErrorData *e)
 {
-	return has_word(debug_query_string, "read_parquet");
+	return has_word(lower_query(), "read_parquet");
 }
 
 static bool
@@ -132,7 +152,7 @@ static const struct
 	{BAD_BYTES, "0x8b", is_in_first_line, COPY_HINT},
 	{BAD_BYTES, "0xb5", is_in_first_line, "If the file is compressed: " COPY_HINT},
 	{"column \"%s.%s\" must appear in the GROUP BY clause or be used in an aggregate function",
-	 NULL, reads_keyed_table,
+	 NULL, groups_by_key,
 	 "The primary key of a lake table does not stand for its other columns here. List those in "
 	 "GROUP BY too."},
 	{"cannot execute MERGE on relation \"%s\"", NULL, is_about_foreign_table,
@@ -152,7 +172,9 @@ bifang_hint_at(ErrorData *e)
 			(mistakes[i].word == NULL || has_word(e->message, mistakes[i].word)) &&
 			(mistakes[i].applies == NULL || mistakes[i].applies(e)))
 		{
-			e->hint = MemoryContextStrdup(e->assoc_context, mistakes[i].hint);
+			e->hint = MemoryContextStrdup(
+				e->assoc_context,
+				e->hint != NULL ? psprintf("%s\n%s", mistakes[i].hint, e->hint) : mistakes[i].hint);
 			return;
 		}
 }

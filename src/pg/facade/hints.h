@@ -11,7 +11,7 @@
 
 #define BIFANG_RANDOM_HINT "For a sample of 1 percent, write WHERE random() < 0.01."
 
-/* Sets the hint of an error that is a known mistake with this extension. */
+/* Adds a hint to an error that is a known mistake with this extension. */
 extern void bifang_hint_at(ErrorData *e);
 
 #endif

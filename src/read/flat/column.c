@@ -90,17 +90,6 @@ bfi_flat_column_init(BfArena *a, const BfFlatOptions *options, const BfFlatColum
 	return c->member.path != NULL ? bfi_path_parse(a, c->member.path, &c->put.path, err) : BF_OK;
 }
 
-static BfDateOrder
-order_within(BfView text)
-{
-	BfDateOrder order = BF_DATES_UNORDERED;
-	BfiDateParts d = {0};
-
-	while (order == BF_DATES_UNORDERED && bfi_date_next(text, &d))
-		order = bfi_date_order(d.all);
-	return order;
-}
-
 static bool
 is_respelled(const BfiFlatColumn *c)
 {
@@ -108,19 +97,36 @@ is_respelled(const BfiFlatColumn *c)
 		   c->literal->n_parts > 0;
 }
 
+static void
+learn_from_number(BfiFlatColumn *c, BfView text)
+{
+	c->readings |= bfi_readings_of(text, false);
+	c->separator = c->readings & BF_READS_POINT ? '.' : c->readings & BF_READS_COMMA ? ',' : 0;
+}
+
+static void
+learn_from_date(BfiFlatColumn *c, BfView text)
+{
+	c->readings |= bfi_readings_of(text, true);
+	c->member.date_order = bfi_date_order(text);
+}
+
 static BfStatus
 learn_from_part(BfiFlatColumn *c, BfFlatContent content, BfView *text, BfError *err)
 {
+	BfiDateParts d = {0};
+
 	(void) err;
 	if (content == BF_FLAT_MONEY && c->separator == 0)
-		c->separator = bfi_number_separator(bfi_money_number(*text));
-	if (content == BF_FLAT_DATES && c->member.date_order == BF_DATES_UNORDERED)
-		c->member.date_order = order_within(*text);
+		learn_from_number(c, bfi_money_number(*text));
+	while (content == BF_FLAT_DATES && c->member.date_order == BF_DATES_UNORDERED &&
+		   bfi_date_next(*text, &d))
+		learn_from_date(c, d.all);
 	return BF_OK;
 }
 
-static BfFlatPoint
-point_of(const BfiFlatColumn *c, const BfiLayout *layout)
+BfFlatPoint
+bfi_flat_column_point(const BfiFlatColumn *c, const BfiLayout *layout)
 {
 	if (c->shortcut != BFI_AS_NUMBER || c->separator != 0 || c->doubts_point)
 		return BF_POINT_SETTLED;
@@ -147,10 +153,9 @@ bfi_flat_column_learn(BfiFlatColumn *c, const BfiLayout *layout, BfError *err)
 			continue;
 		text = bfi_cell_trimmed(&r->cells[c->cell]);
 		if (c->shortcut == BFI_AS_NUMBER && c->separator == 0)
-			c->separator =
-				bfi_number_separator(bfi_number_unwrap(c->options->number_symbols, text, room));
+			learn_from_number(c, bfi_number_unwrap(c->options->number_symbols, text, room));
 		else if (c->shortcut == BFI_AS_TIME && c->member.date_order == BF_DATES_UNORDERED)
-			c->member.date_order = bfi_date_order(text);
+			learn_from_date(c, text);
 		else if (is_respelled(c))
 		{
 			BF_TRY(bfi_cell_text(c->put.source->of_batch, &layout->dialect, &r->cells[c->cell],
@@ -160,40 +165,8 @@ bfi_flat_column_learn(BfiFlatColumn *c, const BfiLayout *layout, BfError *err)
 		else
 			break;
 	}
-	c->point = point_of(c, layout);
+	c->point = bfi_flat_column_point(c, layout);
 	return BF_OK;
-}
-
-/* A later file with decimal commas can still put an assumed point in doubt (bf_flat_point). */
-void
-bfi_flat_columns_assume(BfiFlatColumn *columns, int32_t n, const BfiLayout *layout)
-{
-	bool keeps_separators = true, keeps_orders = true, expects_comma = false;
-
-	if (!layout->is_usual)
-		return;
-	for (const BfiFlatColumn *c = columns; c < columns + n; c++)
-	{
-		keeps_separators &= c->separator == 0 || c->usual.decimal_separator == 0 ||
-							c->separator == c->usual.decimal_separator;
-		keeps_orders &= c->member.date_order == BF_DATES_UNORDERED ||
-						c->usual.date_order == BF_DATES_UNORDERED ||
-						c->member.date_order == c->usual.date_order;
-		expects_comma |= c->usual.decimal_separator == ',';
-	}
-	keeps_separators &= expects_comma || !layout->has_comma;
-	for (BfiFlatColumn *c = columns; c < columns + n; c++)
-	{
-		if (keeps_orders && c->member.date_order == BF_DATES_UNORDERED)
-			c->member.date_order = c->usual.date_order;
-		if (!keeps_separators || !c->in_file || c->separator != 0 ||
-			c->usual.decimal_separator == 0)
-			continue;
-		c->doubts_point = false;
-		c->has_usual_separator = !expects_comma;
-		c->point = c->has_usual_separator ? point_of(c, layout) : BF_POINT_SETTLED;
-		c->separator = c->usual.decimal_separator;
-	}
 }
 
 /* ---- the general way ---- */
@@ -305,12 +278,24 @@ hint_for_spelling(const BfiFlatColumn *c, BfView text)
 			   : "Declare the column as text or jsonb, or set option \"bad_records\".";
 }
 
+/* Is the value a number or a time, like its column's? */
+static bool
+is_of_same_family(const BfiFlatColumn *c)
+{
+	const BfKind kind = bfi_text_kind(text_of(c));
+
+	return c->shortcut == BFI_AS_NUMBER
+			   ? kind == BF_KIND_INT64 || kind == BF_KIND_DECIMAL
+			   : c->shortcut == BFI_AS_TIME && kind >= BF_KIND_DATE && kind <= BF_KIND_TIMESTAMPTZ;
+}
+
 /* A value that only contradicts an inferred type is no bad record. Had the inference seen it, the
- * column would have another type. */
+ * column would have another type. A word may still become a row that shows its reason. */
 static BfStatus
 blame_type(const BfiFlatColumn *c, BfStatus status, BfError *err)
 {
-	if (!c->is_inferred || c->options->bad_records == BF_BAD_ERROR)
+	if (!c->is_inferred || c->options->bad_records == BF_BAD_ERROR ||
+		(c->options->bad_records == BF_BAD_NULL && !is_of_same_family(c)))
 		return status;
 	values_of(c)->is_ambiguous = true;
 	return bfi_hinted(err,

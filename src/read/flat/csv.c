@@ -11,7 +11,9 @@
 	"Set option \"escape\" to '\\' if backslashes escape quotes, or option \"quote\" to '' if " \
 	"quotes are ordinary characters. Also check the options \"delimiter\" and \"bad_records\"."
 
-#define JSON_HINT "Set option \"format\" to 'json'."
+#define JSON_HINT                                                                                 \
+	"Set option \"format\" to 'json'. To read the lines as text, set the options \"header\" and " \
+	"\"delimiter\"."
 
 #define LINES_HINT                                                                      \
 	"The value has several lines. Look for a misplaced quote, or set option \"quote\" " \
@@ -140,13 +142,14 @@ find_layout(BfFlatFile *f, BfError *err)
 	const BfFlatOptions *o = f->table.options;
 	const bool is_json = is_like_json(&f->in);
 
-	if (is_json && f->table.n_columns == 0 && o->delimiter == 0 && o->header == BF_HEADER_AUTO &&
-		!o->lines.has_first)
-		return bfi_input_fail(&f->in, f->in.pos, "the file has JSON objects, and no CSV", JSON_HINT,
-							  err);
-	if (bfi_layout_find(f->arena, &f->in, &f->table, &f->layout, err) == BF_OK)
+	if (bfi_layout_find(f->arena, &f->in, &f->table, &f->layout, err) != BF_OK)
+		return is_json && err->code == BF_ERR_VALUE ? bfi_hinted(err, JSON_HINT) : err->code;
+	if (!is_json || f->table.n_columns > 0 || o->delimiter != 0 || o->header != BF_HEADER_AUTO ||
+		o->lines.has_first || strchr("\t;|", f->layout.dialect.delimiter) != NULL)
 		return BF_OK;
-	return is_json && err->code == BF_ERR_VALUE ? bfi_hinted(err, JSON_HINT) : err->code;
+	bf_error(err, BF_ERR_CORRUPT, "the file has JSON objects, and no CSV");
+	err->hint = JSON_HINT;
+	return bfi_input_blame_offset(&f->in, 0, err);
 }
 
 BfStatus
@@ -165,7 +168,7 @@ bfi_csv_open(BfFlatFile *f, BfError *err)
 		if (c->in_file)
 			BF_TRY(bfi_flat_column_learn(c, &f->layout, err));
 	}
-	bfi_flat_columns_assume(f->columns, f->table.n_columns, &f->layout);
+	bfi_follow_usual(f);
 	bfi_totals_learn(f);
 	return BF_OK;
 }

@@ -51,7 +51,7 @@ typedef struct BfFlatUsual
 	uint8_t delimiter;
 	BfFlatHeader header;
 	int32_t n_title_lines;
-	BfFlatSpelling spelling; /* of all columns, in a table of release 0.5 */
+	BfFlatSpelling spelling; /* on which the columns agreed; see follow.c */
 } BfFlatUsual;
 
 typedef struct BfFlatOptions
@@ -122,9 +122,10 @@ typedef struct BfFlatColumn
 	int32_t number;		  /* the caller's own number for the column */
 	BfFlatSpelling given; /* the column's options that a user has set; they hold for all files */
 	BfFlatSpelling usual; /* the column's inferred options; BfFlatUsual says when they hold */
-	bool is_inferred;	  /* the column's type was inferred, not declared by a user */
-	bool was_inferred;	  /* a numeric type was inferred, even if a user has changed it since */
-	bool is_reason;		  /* the column shows why a record is bad, and is in no file */
+	bool has_inferred_options; /* false in a table of release 0.5 */
+	bool is_inferred;		   /* the column's type was inferred, not declared by a user */
+	bool was_inferred; /* a numeric type was inferred, even if a user has changed it since */
+	bool is_reason;	   /* the column shows why a record is bad, and is in no file */
 } BfFlatColumn;
 
 typedef struct BfFlatTable
@@ -160,6 +161,8 @@ extern bool bf_flat_needs_columns(const BfFlatFile *f);
 /* True if the first JSON objects lack a column but have a member that no column reads, as after a
  * rename. `note` then names both. */
 extern bool bf_flat_doubts_members(const BfFlatFile *f, BfError *note);
+/* True if other columns decide how a column's first values are read. `note` then names it. */
+extern bool bf_flat_doubts_spelling(const BfFlatFile *f, BfError *note);
 
 /* Whether reading a column relies on the guess that the point in 1.234 is a decimal point. */
 typedef enum BfFlatPoint
@@ -268,15 +271,23 @@ typedef enum BfFlatReading
 	BF_READS_COMMA = 1 << 1,
 	BF_READS_EITHER_POINT = 1 << 2, /* as 1.234 */
 	BF_READS_EITHER_COMMA = 1 << 3,
-	BF_READS_DAY_FIRST = 1 << 4, /* a date is valid only with the day first */
-	BF_READS_MONTH_FIRST = 1 << 5,
-	BF_READS_EITHER_FIRST = 1 << 6,
+	BF_READS_WHOLE = 1 << 4, /* a number has no separator */
+	BF_READS_OF_NUMBERS = (1 << 5) - 1,
+	BF_READS_DAY_FIRST = 1 << 5, /* a date is valid only with the day first */
+	BF_READS_MONTH_FIRST = 1 << 6,
+	BF_READS_EITHER_FIRST = 1 << 7,
 	/* The characters inside the dates that do not begin with the year. */
-	BF_READS_SLASHES = 1 << 7,
-	BF_READS_POINTS = 1 << 8,
-	BF_READS_HYPHENS = 1 << 9,
-	BF_READS_OF_NUMBERS = (1 << 4) - 1
+	BF_READS_SLASHES = 1 << 8,
+	BF_READS_POINTS = 1 << 9,
+	BF_READS_HYPHENS = 1 << 10,
+	BF_READS_PUNCTUATION = 7 << 8
 } BfFlatReading;
+
+/* May a column whose numbers have only these readings take the decimal separator of other columns?
+ */
+extern bool bf_flat_may_follow(uint32_t readings, bool is_declared_integer, uint8_t separator,
+							   uint8_t delimiter);
+extern bool bf_flat_is_declared_integer(const BfFlatColumn *c);
 
 /* The schema and layout that were inferred from a file's first records. */
 typedef struct BfFlatGuess

@@ -228,7 +228,7 @@ add_cell(const Guesser *g, int32_t i, BfView cell)
 	seen->fractions |= text.ptr != cell.ptr;
 	if (kind == BF_KIND_DECIMAL)
 		note_groups(g, text, seen);
-	if (kind == BF_KIND_DECIMAL || is_time(kind))
+	if (is_number(kind) || is_time(kind))
 		g->out->readings[i] |= bfi_readings_of(text, is_time(kind));
 	if (kind == BF_KIND_STRING && bf_ascii_letter(text.ptr[text.len - 1]) &&
 		bfi_number_text(text, number) && bf_ascii_letter(number[number[0] == '-']))
@@ -648,22 +648,6 @@ bf_flat_guess(BfArena *a, BfSource *source, const BfFlatOptions *options, int64_
 	return options->json ? BF_OK : finish_csv(&g, err);
 }
 
-/* What the file's first records have shown about money, and about dates inside other values. */
-static uint32_t
-readings_inside(const BfiFlatColumn *c)
-{
-	const BfDateOrder order = c->member.date_order;
-
-	if (c->shortcut != BFI_AS_OTHER)
-		return 0;
-	return (c->separator == '.'	  ? BF_READS_POINT
-			: c->separator == ',' ? BF_READS_COMMA
-								  : 0U) |
-		   (order == BF_DATES_DMY	? BF_READS_DAY_FIRST
-			: order == BF_DATES_MDY ? BF_READS_MONTH_FIRST
-									: 0U);
-}
-
 BfStatus
 bf_flat_survey(BfFlatFile *f, int64_t bytes, BfFlatGuess *out, BfError *err)
 {
@@ -674,6 +658,6 @@ bf_flat_survey(BfFlatFile *f, int64_t bytes, BfFlatGuess *out, BfError *err)
 	BF_NEW(f->arena, out->has_year, f->table.n_columns, err);
 	BF_TRY(visit_records(&g, bytes, g.options->json ? survey_object : survey_record, err));
 	for (int32_t i = 0; i < f->table.n_columns; i++)
-		out->readings[i] |= readings_inside(&f->columns[i]);
+		out->readings[i] |= f->columns[i].readings;
 	return BF_OK;
 }

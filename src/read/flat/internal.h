@@ -497,7 +497,8 @@ typedef struct BfiFlatColumn
 	uint8_t separator;	  /* decimal separator; 0 if unknown */
 	BfFlatSpelling given; /* by an option of the column or of the table */
 	BfFlatSpelling usual; /* as given, or else as inferred for the column or for the table */
-	uint32_t readings;	  /* of the dates in the first JSON objects */
+	uint32_t readings;	  /* of the first values, as far as they were needed */
+	bool follows;		  /* other columns have decided how those values are read */
 	bool has_plain_date;  /* one of those dates begins with its year */
 	bool doubts_point;	  /* 1.234 is ambiguous while `separator` is unknown */
 	/* `separator` comes from the table's recorded layout, not from the column's values. */
@@ -537,11 +538,7 @@ bfi_flat_column_init(BfArena *a, const BfFlatOptions *options, const BfFlatColum
  */
 extern BfStatus
 bfi_flat_column_learn(BfiFlatColumn *c, const BfiLayout *layout, BfError *err) BF_MUST_CHECK;
-/*
- * Gives a column whose decimal separator or date order is still unknown the one that was recorded
- * for it at the table's creation. No column gets one if another column contradicts its own.
- */
-extern void bfi_flat_columns_assume(BfiFlatColumn *columns, int32_t n, const BfiLayout *layout);
+extern BfFlatPoint bfi_flat_column_point(const BfiFlatColumn *c, const BfiLayout *layout);
 /* Returns a JSON node's text. A string is unquoted and unescaped, and valid until the next record
  * is read. Other values are as in the file. */
 extern BfView bfi_member_text(const BfiSource *s, const BfJsonNode *n);
@@ -551,6 +548,12 @@ extern BfStatus bfi_flat_put_member(BfiFlatColumn *c, int32_t row, BfError *err)
  * valid already. */
 extern BfStatus
 bfi_flat_put_text(BfiFlatColumn *c, BfView text, int32_t row, BfError *err) BF_MUST_CHECK;
+
+/* ---- the spelling of a column that a file does not show (follow.c) ---- */
+
+/* Gives a column whose decimal separator or date order is still unknown the one that was recorded
+ * at the table's creation. */
+extern void bfi_follow_usual(BfFlatFile *f);
 
 /* ---- array, range and composite literals (literal.c) ---- */
 

@@ -459,7 +459,7 @@ settle_dates(BfFlatFile *f)
 		else if (day_first)
 			c->usual.date_order = BF_DATES_UNORDERED;
 	}
-	bfi_flat_columns_assume(f->columns, f->table.n_columns, &(BfiLayout){.is_usual = true});
+	bfi_follow_usual(f);
 }
 
 static bool

@@ -821,6 +821,26 @@ check_skipped(const Finder *f, const Choice *c, BfError *err)
 	return bfi_input_blame_offset(f->in, f->top.header_offset, err);
 }
 
+/* A file without a header may have only empty rows, which show no width. */
+static BfStatus
+describe_empty(const Finder *f, BfiLayout *l, BfError *err)
+{
+	const BfFlatOptions *o = f->options;
+
+	if (f->n_needed == 0 || bfi_input_left(f->in) == 0 || o->header == BF_HEADER_ON ||
+		!(o->keeps_empty_rows || o->header == BF_HEADER_OFF || o->usual.header == BF_HEADER_OFF))
+		return BF_OK;
+	if (f->n_needed > 1 &&
+		(o->delimiter == 0 || memchr(f->in->pos, o->delimiter, bfi_input_left(f->in)) == NULL))
+		return BF_OK;
+	l->n_cells = f->n_needed;
+	l->by_position = true;
+	BF_NEW(f->arena, l->names, l->n_cells, err);
+	for (int32_t i = 0; i < l->n_cells; i++)
+		l->names[i] = "";
+	return BF_OK;
+}
+
 BfStatus
 bfi_layout_find(BfArena *a, BfiTextInput *in, const BfFlatTable *table, BfiLayout *out,
 				BfError *err)
@@ -852,6 +872,8 @@ bfi_layout_find(BfArena *a, BfiTextInput *in, const BfFlatTable *table, BfiLayou
 		return bfi_input_fail(
 			in, s.records[c.first].start, "the first record cannot be split into fields",
 			"Set option \"skip_lines\" to skip it, or correct option \"quote\".", err);
+	if (s.n == 0)
+		return s.has_all ? describe_empty(&f, out, err) : BF_OK;
 	/* What is wrong with a first record that cannot be split is for the reader to say. */
-	return s.n == 0 || s.records[c.first].n == 0 ? BF_OK : describe(&f, &c, &s, out, err);
+	return s.records[c.first].n == 0 ? BF_OK : describe(&f, &c, &s, out, err);
 }

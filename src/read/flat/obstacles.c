@@ -70,6 +70,8 @@ bfi_obstacles_note(BfFlatObstacles *o, const BfFlatOptions *options, BfView text
 {
 	if (o->first[0] == '\0')
 		bfi_quote(text, o->first);
+	if (text.len == 0 && o->n_values == 0)
+		return false;
 	if (bfi_is_null_word(text) && bfi_list_add(o->null_words, text))
 		return false;
 	if (bfi_money_number(text).len > 0 && note_value(o, options, text))

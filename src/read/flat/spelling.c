@@ -212,7 +212,7 @@ readings_of_number(BfView text)
 	bool point, comma;
 
 	if (!has_point && memchr(text.ptr, ',', text.len) == NULL)
-		return 0;
+		return text.len > 0 && bf_ascii_digit(text.ptr[text.len - 1]) ? BF_READS_WHOLE : 0;
 	point = bfi_number_respell(text, '.', ignored);
 	comma = bfi_number_respell(text, ',', ignored);
 	if (point && comma)

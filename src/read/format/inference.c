@@ -93,6 +93,13 @@ tell_of_texts(const BfFileSet *set, const BfUnionResult *all, const char *table,
 						"column's type.");
 }
 
+static bool
+has_no_value(const BfField *f, const BfFlatObstacles *o)
+{
+	return f->type.kind == BF_KIND_NULL ||
+		   (f->type.kind == BF_KIND_STRING && o->n_values == 0 && o->n_words == 0);
+}
+
 static void
 tell_of_empty(const BfUnionResult *all, const char *table, BfNotices *out)
 {
@@ -100,18 +107,22 @@ tell_of_empty(const BfUnionResult *all, const char *table, BfNotices *out)
 	int32_t n = 0;
 
 	for (const BfField *f = all->schema.fields; f < all->schema.fields + all->n_file_columns; f++)
-		if (f->type.kind == BF_KIND_NULL && n++ < REPORTED_COLUMNS_MAX)
-			add_line(out, &detail,
-					 bf_arena_printf(out->arena,
-									 "Column \"%s\" is empty or NULL in the first rows.", f->name));
+		if (has_no_value(f, &all->presence[f - all->schema.fields].obstacles) &&
+			n++ < REPORTED_COLUMNS_MAX)
+			add_line(
+				out, &detail,
+				bf_arena_printf(
+					out->arena,
+					"Column \"%s\" is empty in the first rows, or has only words such as null.",
+					f->name));
 	if (detail == NULL)
 		return;
 	bf_notice(out, "%d %s of table \"%s\" %s no value yet, and %s text", n,
 			  n == 1 ? "column" : "columns", table, n == 1 ? "has" : "have", n == 1 ? "is" : "are");
 	bf_notice_detail(out, "%s", detail);
-	bf_notice_hint(
-		out,
-		"If later rows have numbers or dates there, change the type with ALTER FOREIGN TABLE.");
+	bf_notice_hint(out,
+				   "If later rows have numbers or dates there, change the type with ALTER FOREIGN "
+				   "TABLE. Option \"null_words\" lists the words that stand for NULL.");
 }
 
 /* ---- the spellings of columns ---- */
@@ -141,24 +152,6 @@ spellings_of_inferred(const BfUnionResult *all, BfLayoutChoice *c, BfError *err)
 		if (f->type.kind != BF_KIND_STRING)
 			c->spellings.columns[i].readings =
 				open_readings(all->presence[i].readings, c->options, (BfFlatSpelling){0});
-	}
-	return BF_OK;
-}
-
-static BfStatus
-spellings_of_declared(const BfFlatTable *table, BfLayoutChoice *c, BfError *err)
-{
-	c->spellings.n = table->n_columns;
-	BF_NEW(c->arena, c->spellings.columns, c->spellings.n, err);
-	for (int32_t i = 0; i < c->spellings.n; i++)
-	{
-		const BfFlatColumn *own = &table->columns[i];
-
-		c->spellings.columns[i] =
-			(BfColumnSpelling){.name = own->field.name,
-							   .number = own->number,
-							   .is_declared_integer = own->field.type.kind >= BF_KIND_INT8 &&
-													  own->field.type.kind <= BF_KIND_INT64};
 	}
 	return BF_OK;
 }
@@ -284,7 +277,7 @@ infer_layout(BfArena *a, BfFileSet *set, const char *table, BfInference *out, Bf
 	Survey s = {set, {.arena = a, .options = set->declared.options}, 0, NULL, NULL, false};
 
 	BF_NEW(a, s.has_column, set->declared.n_columns, err);
-	BF_TRY(spellings_of_declared(&set->declared, &s.choice, err));
+	BF_TRY(bf_spellings_of_declared(a, &set->declared, &s.choice.spellings, err));
 	BF_NEW(a, s.has_year, set->declared.n_columns, err);
 	for (int32_t i = 0; i < n; i++)
 	{

@@ -5,6 +5,7 @@
 
 #include "access/relation.h"
 #include "catalog/namespace.h"
+#include "catalog/pg_inherits.h"
 #include "foreign/foreign.h"
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
@@ -60,11 +61,14 @@ list_change(const char *rest)
 
 /* ---- the table ---- */
 
-/* An empty list stays while the format does, since it marks a table whose files were looked at. */
+/* An empty list stays while the format does, since it marks a table whose files were looked at. A
+ * table that was bound by names stays so in another location. */
 static List *
 drops_of_table(Oid relid, char *rest, bool has_format)
 {
-	List *changes = list_make1(list_change(has_format ? NULL : ""));
+	const bool keeps_names = !has_format && bf_options_forget_inferred(rest, "match_by_name");
+	List *changes =
+		list_make1(list_change(has_format ? NULL : (keeps_names ? "match_by_name" : "")));
 	List *names = NIL;
 
 	if (rest[0] == '\0')
@@ -112,11 +116,10 @@ drops_column(const List *commands, const char *column)
 	return false;
 }
 
-/* Returns a list of the further command that the column needs, if any. Sets was_inferred[i] if the
- * column loses the option of_columns[i] to a change of the table. */
+/* Returns a list of the further command that the column needs, if any. Its list of inferred options
+ * stays while the files do, even if it is empty (read/flat/follow.c). */
 static List *
-overrule_column(Form_pg_attribute att, const List *commands, const List *of_table,
-				bool *was_inferred)
+overrule_column(Form_pg_attribute att, const List *commands, const List *of_table)
 {
 	const char *name = NameStr(att->attname);
 	const char *inferred = bifang_option_given(GetForeignColumnOptions(att->attrelid, att->attnum),
@@ -134,36 +137,14 @@ overrule_column(Form_pg_attribute att, const List *commands, const List *of_tabl
 	for (size_t i = 0; i < lengthof(of_columns); i++)
 		if ((names_other_files(of_table) || bifang_option_in(of_table, of_columns[i]) != NULL) &&
 			bf_options_forget_inferred(rest, of_columns[i]))
-		{
 			changes = lappend(changes, bifang_option_change(of_columns[i], NULL));
-			was_inferred[i] = true;
-		}
-	if (strcmp(rest, inferred) == 0)
+	if (strcmp(rest, inferred) == 0 && !names_other_files(of_table))
 		return NIL;
 	cmd = makeNode(AlterTableCmd);
 	cmd->subtype = AT_AlterColumnGenericOptions;
 	cmd->name = pstrdup(name);
-	cmd->def = (Node *) lappend(changes, list_change(rest[0] != '\0' ? rest : NULL));
+	cmd->def = (Node *) lappend(changes, list_change(names_other_files(of_table) ? NULL : rest));
 	return list_make1(cmd);
-}
-
-/* SET and DROP of a table's option succeed if only its columns have the option. */
-static void
-allow_missing(const List *commands, const char *name)
-{
-	bifang_foreach (AlterTableCmd, cmd, commands)
-	{
-		DefElem *option =
-			cmd->subtype == AT_GenericOptions ? bifang_option_in((List *) cmd->def, name) : NULL;
-
-		if (option == NULL)
-			continue;
-		if (option->defaction == DEFELEM_DROP)
-			cmd->def = (Node *) list_delete_ptr((List *) cmd->def, option);
-		else
-			option->defaction = DEFELEM_ADD;
-		return;
-	}
 }
 
 /* The commands outlive the memory of an event trigger. */
@@ -175,19 +156,33 @@ bifang_overrule_inferred(Oid relid, AlterTableStmt *alter)
 	MemoryContext old = MemoryContextSwitchTo(GetMemoryChunkContext(commands));
 	Relation rel = relation_open(relid, AccessShareLock);
 	const List *options = options_in(commands, NULL);
-	bool was_inferred[lengthof(of_columns)] = {false};
 
 	for (int i = 0; i < RelationGetNumberOfAttributes(rel); i++)
 		if (!TupleDescAttr(RelationGetDescr(rel), i)->attisdropped)
 			further = list_concat(further, overrule_column(TupleDescAttr(RelationGetDescr(rel), i),
-														   commands, options, was_inferred));
+														   commands, options));
 	relation_close(rel, AccessShareLock);
 	overrule_table(relid, commands, options);
-	for (size_t i = 0; i < lengthof(of_columns); i++)
-		if (was_inferred[i] && bifang_table_option(relid, of_columns[i]) == NULL)
-			allow_missing(commands, of_columns[i]);
 	alter->cmds = list_concat(commands, further);
 	MemoryContextSwitchTo(old);
+}
+
+static void
+allow_positions(Oid relid)
+{
+	const char *inferred =
+		bifang_table_is_ours(relid) ? bifang_table_option(relid, "inferred_options") : NULL;
+	char *rest = pstrdup(inferred != NULL ? inferred : "");
+
+	if (!bf_options_forget_inferred(rest, "match_by_name"))
+		return;
+	ereport(NOTICE,
+			(errmsg("table \"%s\" loses the inferred option match_by_name", get_rel_name(relid)),
+			 errdetail("A file whose header has none of the columns' names is read by position."),
+			 errhint("To keep matching by name, give the column its old name as option "
+					 "\"column_name\", and set \"match_by_name\".")));
+	bifang_set_table_option(relid, "match_by_name", NULL);
+	bifang_set_table_option(relid, "inferred_options", rest);
 }
 
 void
@@ -195,17 +190,11 @@ bifang_overrule_follow(const Node *command)
 {
 	const RenameStmt *rename = (const RenameStmt *) command;
 	Oid relid;
-	char *rest;
 
-	if (!IsA(command, RenameStmt) || rename->renameType != OBJECT_COLUMN)
+	if (!IsA(command, RenameStmt) || rename->renameType != OBJECT_COLUMN ||
+		bf_flat_same_name(&(BfFlatOptions){0}, rename->subname, rename->newname))
 		return;
 	relid = RangeVarGetRelid(rename->relation, NoLock, true);
-	if (!OidIsValid(relid) || !bifang_table_is_ours(relid) ||
-		bifang_table_option(relid, "inferred_options") == NULL)
-		return;
-	rest = pstrdup(bifang_table_option(relid, "inferred_options"));
-	if (!bf_options_forget_inferred(rest, "match_by_name"))
-		return;
-	bifang_set_table_option(relid, "match_by_name", NULL);
-	bifang_set_table_option(relid, "inferred_options", rest);
+	bifang_foreach_oid (member, OidIsValid(relid) ? find_all_inheritors(relid, NoLock, NULL) : NIL)
+		allow_positions(member);
 }

@@ -63,6 +63,7 @@ add_layout(const BfLayoutChoice *c, BfChosenOptions *out, BfError *err)
 {
 	const BfFlatOptions *o = c->options;
 	const BfFileSchema *all = &c->all;
+	const BfColumnSpelling common = bf_spellings_common(c->spellings, all->delimiter);
 
 	if (o->delimiter == 0 && !c->has_delimiters && all->delimiter != '\n')
 		BF_TRY(add_option(c, "delimiter",
@@ -76,6 +77,12 @@ add_layout(const BfLayoutChoice *c, BfChosenOptions *out, BfError *err)
 						  err));
 	if (o->header == BF_HEADER_ON && !o->needs_names && !all->is_by_position)
 		BF_TRY(add_option(c, "match_by_name", "true", out, err));
+	if (c->has_delimiters || c->has_headers)
+		return BF_OK;
+	if (common.decimal_separator != NULL)
+		BF_TRY(add_option(c, "decimal_separator", common.decimal_separator, out, err));
+	if (common.date_order != NULL)
+		BF_TRY(add_option(c, "date_order", common.date_order, out, err));
 	return BF_OK;
 }
 

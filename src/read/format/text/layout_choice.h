@@ -11,7 +11,7 @@
 #include "read/format/format.h"
 #include "read/format/text/spelling_choice.h"
 
-#define BF_CHOSEN_OPTIONS_MAX 5
+#define BF_CHOSEN_OPTIONS_MAX 6
 
 typedef struct BfChosenOption
 {

@@ -6,7 +6,6 @@
 #define NAMES_MAX 10
 #define SEPARATORS (BF_READS_POINT | BF_READS_COMMA)
 #define ORDERS (BF_READS_DAY_FIRST | BF_READS_MONTH_FIRST)
-#define PUNCTUATION (BF_READS_SLASHES | BF_READS_POINTS | BF_READS_HYPHENS)
 
 /* What became of one of a column's two options. */
 typedef enum Outcome
@@ -34,15 +33,29 @@ typedef struct Evidence
 
 typedef Choice (*Chooser)(const Evidence *all, const BfColumnSpelling *c);
 
-/* Reading 48.137 as thousands beside another column's 2,50 is wrong as often as right. The reverse
- * is in doubt only between semicolons, where decimal commas are at home. */
+BfStatus
+bf_spellings_of_declared(BfArena *a, const BfFlatTable *table, BfSpellings *out, BfError *err)
+{
+	out->n = table->n_columns;
+	BF_NEW(a, out->columns, out->n, err);
+	for (int32_t i = 0; i < out->n; i++)
+	{
+		const BfFlatColumn *own = &table->columns[i];
+
+		out->columns[i] =
+			(BfColumnSpelling){.name = own->field.name,
+							   .number = own->number,
+							   .is_declared_integer = bf_flat_is_declared_integer(own)};
+	}
+	return BF_OK;
+}
+
 static bool
 may_follow(const Evidence *all, const BfColumnSpelling *c)
 {
-	if (all->separators == BF_READS_COMMA)
-		return c->is_declared_integer || (c->readings & BF_READS_EITHER_POINT) == 0;
-	return all->separators == BF_READS_POINT && (c->is_declared_integer || all->delimiter != ';' ||
-												 (c->readings & BF_READS_EITHER_COMMA) == 0);
+	return all->separators != 0 && all->separators != SEPARATORS &&
+		   bf_flat_may_follow(c->readings, c->is_declared_integer,
+							  all->separators == BF_READS_COMMA ? ',' : '.', all->delimiter);
 }
 
 /* Without a reason for doubt, the reader takes 1.234 for a fraction. */
@@ -71,7 +84,7 @@ order_of(const Evidence *all, const BfColumnSpelling *c)
 	if ((c->readings & BF_READS_EITHER_FIRST) == 0)
 		return (Choice){NOT_NEEDED, 0};
 	for (int i = 0; i < 3; i++)
-		if ((c->readings & PUNCTUATION) == (uint32_t) BF_READS_SLASHES << i)
+		if ((c->readings & BF_READS_PUNCTUATION) == (uint32_t) BF_READS_SLASHES << i)
 			alike = all->orders[i];
 	return alike != 0 && alike != ORDERS ? (Choice){FOLLOWS, alike} : (Choice){OPEN, 0};
 }
@@ -87,6 +100,25 @@ value_of(uint32_t reading)
 		case BF_READS_MONTH_FIRST: return "mdy";
 		default: return NULL;
 	}
+}
+
+/* Outside of semicolons, 1.234 beside decimal commas is too likely to be a fraction. */
+BfColumnSpelling
+bf_spellings_common(BfSpellings s, uint8_t delimiter)
+{
+	uint32_t all = 0;
+	bool may_have_point = false;
+
+	for (const BfColumnSpelling *c = s.columns; delimiter != 0 && c < s.columns + s.n; c++)
+	{
+		all |= c->readings;
+		may_have_point |=
+			(c->readings & (BF_READS_COMMA | BF_READS_EITHER_POINT)) == BF_READS_EITHER_POINT;
+	}
+	if (may_have_point && delimiter != ';')
+		all |= all & BF_READS_COMMA ? BF_READS_POINT : 0;
+	return (BfColumnSpelling){.decimal_separator = value_of(all & SEPARATORS),
+							  .date_order = value_of(all & ORDERS)};
 }
 
 /* ---- the notice ---- */
@@ -117,6 +149,7 @@ typedef struct Notice
 	BfSpellings spellings;
 	const Evidence *all;
 	BfChoiceTexts texts;
+	const char *of_table[2]; /* the table's own value of each option, or NULL */
 } Notice;
 
 static int32_t
@@ -155,7 +188,7 @@ put_choice(const Notice *n, const Option *o, Choice c, int32_t *n_found, BfError
 	int32_t first[NAMES_MAX];
 
 	*n_found = count_columns(n, o, c, first);
-	if (*n_found == 0)
+	if (*n_found == 0 || (c.outcome == OWN && n->of_table[o - options] != NULL))
 		return BF_OK;
 	BF_TRY(c.outcome == OWN
 			   ? bf_buffer_printf(b, err, ", %s '%s' for", o->name, value_of(c.reading))
@@ -196,7 +229,8 @@ BfStatus
 bf_spellings_choose(BfSpellings s, uint8_t delimiter, BfChoiceTexts texts, BfError *err)
 {
 	Evidence all = {.delimiter = delimiter};
-	const Notice notice = {s, &all, texts};
+	const BfColumnSpelling common = bf_spellings_common(s, delimiter);
+	const Notice notice = {s, &all, texts, {common.decimal_separator, common.date_order}};
 
 	for (const BfColumnSpelling *c = s.columns; c < s.columns + s.n; c++)
 	{

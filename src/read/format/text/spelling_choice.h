@@ -29,6 +29,13 @@ typedef struct BfSpellings
 	int32_t n;
 } BfSpellings;
 
+/* Makes an element without readings for each declared column. */
+extern BfStatus bf_spellings_of_declared(BfArena *a, const BfFlatTable *table, BfSpellings *out,
+										 BfError *err) BF_MUST_CHECK;
+/* Returns the options on which all columns agree, for the table. The delimiter of JSON is 0, and
+ * its tables get none. */
+extern BfColumnSpelling bf_spellings_common(BfSpellings s, uint8_t delimiter);
+
 /* The parts of the notice of a new table. Each option in `options` begins with a comma and a blank,
  * and each line of the other two with a line end. */
 typedef struct BfChoiceTexts

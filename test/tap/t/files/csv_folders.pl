@@ -107,8 +107,15 @@ for my $case ([ 'WIN1252', 'cp1252', "Ren\x{e9}e" ], [ 'SJIS', 'cp932', "\x{6771
 		folder({ %files, 'd.csv' => encode('UTF-8', "name,n\n" . "Bo,4\n" x $n_rows . "$name,5\n") }, 'n int', "encoding '$option'");
 		is(said(q{ALTER TABLE f ADD name text; SELECT count(DISTINCT name), sum(n) FROM f WHERE n IN (1, 3, 5)}), '1|9', "and with other UTF-8, after $n_rows rows");
 	}
-	folder({ 'a.csv' => encode('UTF-8', "name,n\n$name,1\n") . "Bo,4\n" x 300_000 . encode($encoding, "$name,1\n") }, 'n int', "encoding '$option'");
+	folder({ 'a.csv' => encode('UTF-8', "name,n\n" . substr($name, -2, 1) . ",1\n") . "Bo,4\n" x 300_000 . encode($encoding, "$name,1\n") }, 'n int', "encoding '$option'");
 	is(said('SELECT count(*) FROM f'), 300_002, 'a character that is UTF-8 by chance does not decide');
+}
+for my $case ([ 'WIN1250', encode('cp1250', "T\x{11a}\x{17d}BA\n") ], [ 'WIN1251', encode('cp1251', "\x{41d}\x{456}\n") ], [ 'GBK', encode('gbk', "\x{5973}\n") x 9 ],
+	[ 'WIN1252', encode('UTF-8', "Zo\x{eb}\n") x 8 . "Bo\n" x 2000 . encode('cp1252', "Zo\x{eb}\n") ])
+{
+	my ($option, @lines) = @{$case};
+
+	like(folder({ 'a.csv' => join q{}, "name\n", @lines }, 'name text', "encoding '$option'"), qr/ERROR:.*in[ ]UTF-8.*\nHINT/x, "a file that can be $option or UTF-8 is refused");
 }
 
 # ---- a first line that can be data

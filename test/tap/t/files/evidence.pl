@@ -11,13 +11,13 @@ my ($node, $dir) = flat_files('evidence');
 
 for my $columns (q{}, 'id int, price numeric, lat float8')
 {
-	has(create("id;price;lat\n1;2,50;48.137\n", $columns), [ q{decimal_separator ',' for "price"}, 'Column "lat": no value shows', 'HINT' ], "CREATE names the column in doubt for ($columns)");
+	has(create("id;price;lat\n1;2,50;48.137\n", $columns), [ q{decimal_separator ','}, 'Column "lat": no value shows', 'HINT' ], "CREATE names the column in doubt for ($columns)");
 	has(rows(), [ 'ERROR', 'column "lat"', '48.137 can have', 'of the column' ], "... which another column's comma does not decide");
 	is(rows(q{ALTER TABLE f ALTER lat OPTIONS (decimal_separator '.');}), '1|2.50|48.137', '... but its own option');
 	add("id;price;lat\n2;1.200;1.200\n");
 	is(said('SELECT price, lat::float8 FROM f WHERE id = 2'), '1200|1.2', '... also in a later file');
 }
-create("id;price;lat\n1;2,50;48.13\n", q{});
+has(create("id;price;lat\n1;2,50;48.13\n", q{}), [q{decimal_separator '.' for "lat", decimal_separator ',' for "price"}], 'CREATE names the columns if they differ');
 add("id;price;lat\n2;1.200;48.137\n");
 is(rows(), '1|2.50|48.13;2|1200|48.137', 'each column keeps its own separator');
 for my $lat (q{}, 48)
@@ -28,6 +28,8 @@ for my $lat (q{}, 48)
 }
 has(read_as("lat;price\n48.5;2,500\n", q{}), [ 'ERROR', '2,500 can have' ], 'between semicolons, a point makes no thousands either');
 for my $case ([ "a;b\n2,50;1,659\n", q{}, '2.50|1.659' ], [ "a;b\n2.5;48.137\n", q{}, '2.5|48.137' ], [ "a;b\n2,50;1.200\n", 'a numeric, b int', '2.50|1200' ],
+	[ "a;b\n2,50;1.200\n3,10;15\n", q{}, '2.50|1200;3.10|15' ], [ "a;b\n2,50;1,200\n", 'a numeric, b money', '2.50|$1.20' ],
+	[ "a;b\n31/01/2026;{02/03/2026}\n", 'a date, b date[]', '2026-01-31|{2026-03-02}' ],
 	[ qq{a,b\n2.5,"1,200"\n}, 'a numeric, b numeric', '2.5|1200' ], [ "a,b\n31/01/2026,02/03/2026\n", q{}, '2026-01-31|2026-03-02' ])
 {
 	my ($text, $columns, $expected) = @{$case};
@@ -36,9 +38,23 @@ for my $case ([ "a;b\n2,50;1,659\n", q{}, '2.50|1.659' ], [ "a;b\n2.5;48.137\n",
 	is(rows(), $expected, '... and reads it');
 }
 
+# A column that showed nothing at CREATE follows the others in a later file, with a NOTICE, or asks.
+for my $case ([ '31/01/2026;', '01/02/2026;03/02/2026', 'date', '2026-02-03' ], [ '2,50;12', '2,50;1,200', 'numeric', '1.200' ], [ '2.50;12', '2.50;48.137', 'numeric', '48.137' ],
+	[ '31.01.2026;', '01.02.2026;03/02/2026', 'date', 'ERROR' ], [ '31/01/2026;', '02/03/2026;02/13/2026', 'date', 'ERROR' ], [ '2,50;3', '1.250;3.5', 'numeric', 'ERROR' ])
+{
+	my ($first, $later, $type, $expected) = @{$case};
+
+	create("a;b\n$first\n", "a $type, b $type");
+	add("a;b\n$later\n");
+	has(rows(), $expected eq 'ERROR' ? [ 'ERROR', 'can have' ] : [ "|$expected;", 'NOTICE', 'column "b" has ambiguous values' ], "$later after $first: $expected");
+}
+create("a;b\n2,50;12\n", 'a numeric, b int');
+add("a;b\n2,50;1.200\n");
+is(rows(), '2.50|12;2.50|1200', 'a declared integer has only one reading');
+
 # ---- dates
 
-has(create("id,a,b\n1,31.01.2026,02/03/2026\n", q{}), [ q{date_order 'dmy' for "a"}, 'Column "b": no value shows' ], 'a date in another spelling decides nothing');
+has(create("id,a,b\n1,31.01.2026,02/03/2026\n", q{}), [ q{date_order 'dmy'}, 'Column "b": no value shows' ], 'a date in another spelling decides nothing');
 has(rows(), [ 'ERROR', 'column "b"', '"date_order"' ], '... so the query asks');
 is(rows(q{ALTER TABLE f ALTER b OPTIONS (date_order 'mdy');}), '1|2026-01-31|2026-02-03', '... for the option of the column');
 is(read_as(qq({"d":null}\n{"d":"03/02/2026"}\n{"d":"31/01/2026"}\n), 'd date'), ';2026-02-03;2026-01-31', 'in JSON, a date settles the others of its column');
@@ -67,7 +83,7 @@ for my $case ([ q{OPTIONS (date_order 'mdy')}, 1 ], [ q{OPTIONS (SET date_order 
 	my ($change, $has_option) = @{$case};
 
 	create($both, 'a numeric, b date');
-	is(said("ALTER TABLE f $change") . column_options(), $stored =~ s/;.*//rx, "$change replaces the inferred option of the column");
+	is(said("ALTER TABLE f $change") . column_options() =~ s/;b:inferred_options=\z//rx, $stored =~ s/;.*//rx, "$change replaces the inferred option of the column");
 	is(options() =~ /date_order=mdy/x ? 1 : 0, $has_option, '... on the table');
 }
 create($both, 'a numeric, b date');
@@ -87,7 +103,13 @@ for my $columns (q{}, 'qty int, price int')
 }
 is(read_as("x,y\n1,20\n", 'qty int, price int', q{header 'true'}), '1|20', 'a header with other names from the start is skipped');
 create("qty,price\n1,20\n", q{}, q{header 'true'});
-is(rows('ALTER TABLE f RENAME qty TO a; ALTER TABLE f RENAME price TO b;'), '1|20', '... as after renaming all columns');
+has(rows('ALTER TABLE f RENAME qty TO a; ALTER TABLE f RENAME price TO b;'), [ '1|20', 'loses the inferred option match_by_name' ], '... as after renaming all columns');
+for my $change ('RENAME qty TO "QTY"', "OPTIONS (SET location '$dir/')")
+{
+	create("qty,price\n1,20\n", q{}, q{header 'true'});
+	add("unit_price,quantity\n30,2\n");
+	has(rows("ALTER TABLE f $change;"), [ 'ERROR', '"match_by_name"' ], 'but not after ' . substr $change, 0, 20);
+}
 
 create('{"id":1,"amount":5}', q{});
 add('{"id":2}');
@@ -98,7 +120,7 @@ is(rows(q{ALTER TABLE f OPTIONS (missing_columns 'per_file');}), '1|5;2|;3|', '.
 
 # ---- advice
 
-has(create($_, q{}), [ 'NOTICE', 'no value yet', 'Column "fee"' ], 'a column without values gets a NOTICE') for "id,fee\n1,\n2,\n", '{"id":1,"fee":null}';
+has(create($_, q{}), [ 'NOTICE', 'no value yet', 'Column "fee"' ], 'a column without values gets a NOTICE') for "id,fee\n1,\n2,\n", "id,fee\n1,null\n2,NA\n3,\n", '{"id":1,"fee":null}', '{"id":1,"fee":""}';
 for my $codes ([ 'A/5 21171', 113_803, 373_450 ], [ '193518217X', '1935182170', '1935182171' ], [ qw(a b c d), 1 .. 5 ])
 {
 	my $notice = create("k,code\n" . join(q{}, map { "1,$_\n" } @{$codes}), q{});

@@ -63,6 +63,11 @@ for my $case ([ 10, '9.99' ], [ '1.5', 'NA' ], [ '2026-01-05', '2026-01-05 10:00
 		has(told('ALTER TABLE f ALTER x OPTIONS (DROP inferred); SELECT count(*) FROM f'), ["1\nleft out 1 "], '... and is a bad record once the type is confirmed');
 	}
 }
+create("id,n\n1,10\n", q{}, q{bad_records 'null'});
+add("id,n\n2,oops\n");
+has(rows(), ['1|10|;||line 2, column "n"'], "with 'null', a word is a row that shows its reason");
+add("id,n\n3,9.99\n");
+has(rows(), [ 'ERROR', '9.99', 'inferred type' ], '... but a fraction is none');
 
 # ---- empty rows
 
@@ -74,6 +79,12 @@ for my $end ("\n", "\r\n", "\r")
 }
 has(read_as("a,b\n1,2\n,\n3,4\n", 'a int, b int'), [ '1|2;3|4;', 'left out 1 line', 'line 3', '"keep_empty_rows"' ], 'so is a line of delimiters');
 is(read_as("a,b\n1,2\n,\n\n3,4\n", 'a int, b int', q{keep_empty_rows 'true'}), '1|2;|;3|4', '... which the option keeps, unlike a blank line');
+for my $case ([ ",\n,\n", 'a int, b int' ], [ "\n\n", 'a int' ])
+{
+	create(@{$case}, q{header 'false'}, q{delimiter ','});
+	like(told('SELECT count(*) FROM f'), qr/\A0\nleft[ ]out[ ]2[ ]lines/x, "a file of only empty rows is told of, for ($case->[1])");
+	is(told(q{ALTER TABLE f OPTIONS (keep_empty_rows 'true'); SELECT count(*) FROM f}), 2, '... and kept');
+}
 
 # ---- titles and headers
 

@@ -38,12 +38,14 @@ chmod oct 700, "$dir/closed";
 hints("BEGIN; CREATE FOREIGN TABLE f ($_) SERVER lake OPTIONS (format 'csv', location '$dir/a.jsonl'); TABLE f", q{"format" to 'json'}) for q{}, 'id int, n int';
 is($node->safe_psql('postgres', "CREATE FOREIGN TABLE lines (doc jsonb) SERVER lake OPTIONS (format 'csv', location '$dir/a.jsonl', header 'false', delimiter '|', quote '');
 	SELECT sum((doc->>'n')::int) FROM lines"), 5, 'options can still read JSON as lines');
+append_to_file("$dir/a.tsv", qq({"id":1}\t5\n{"id":2}\t6\n));
+is($node->safe_psql('postgres', "CREATE FOREIGN TABLE tabs () SERVER lake OPTIONS (format 'csv', location '$dir/a.tsv'); SELECT sum(column_2) FROM tabs"), 11, 'a first field can be JSON');
 hints("CREATE FOREIGN TABLE f () SERVER lake OPTIONS (format 'json', location '$dir/a.csv')", q{"format" to 'csv'});
 hints("COPY t FROM '$dir/$_' (FORMAT csv, HEADER)", 'CREATE FOREIGN TABLE f ()') for 'a.csv.gz', '*.csv';
-hints("SELECT * FROM $_('$dir/a')", 'CREATE FOREIGN TABLE t ()') for qw(bifang.read_parquet read_parquet read_csv bifang.read_csv read_json);
+hints("SELECT * FROM $_('$dir/a')", 'CREATE FOREIGN TABLE t ()') for qw(bifang.read_parquet BIFANG.READ_PARQUET read_parquet read_csv bifang.read_csv read_json);
 hints('SELECT id, n FROM t GROUP BY id', 'primary key of a lake table');
 unlike(messages($_), qr/lake|FOREIGN|bifang_fdw/x, "no hint of ours for $_" =~ s/\Q$dir\E//rx)
-  for 'SELECT id, n FROM heap GROUP BY id', 'SELECT bifang_2.f()', "COPY heap FROM '$dir/none.csv'", q{SELECT * FROM json_to_record('{}')}, 'SELECT my_read_csv()';
+  for 'SELECT id, n FROM heap GROUP BY id', 'SELECT id FROM t GROUP BY n', 'BEGIN; TABLE t; SELECT id, n FROM heap GROUP BY id', 'SELECT bifang_2.f()', "COPY heap FROM '$dir/none.csv'", q{SELECT * FROM json_to_record('{}')}, 'SELECT my_read_csv()';
 
 like(messages($_), qr/WARNING:.*"ts".*\nHINT:.*day[(]ts[)]/x, "a partition for each timestamp: $_")
   for q{CREATE TABLE p (ts timestamptz) USING bifang WITH (partition_by = 'ts')}, q{CREATE TABLE q (ts timestamp) USING bifang; SELECT bifang.set_partitioning('q', 'ts')};
