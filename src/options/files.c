@@ -49,7 +49,6 @@ bf_options_flat_column(const BfColumnOptions *o, BfFlatColumn *out)
 
 	separator->decimal_separator = (uint8_t) o->decimal_separator;
 	order->date_order = o->date_order;
-	out->has_inferred_options = o->inferred_options != NULL;
 }
 
 bool
@@ -100,6 +99,7 @@ static void
 set_inferred_apart(const BfTableOptions *o, BfFlatOptions *f)
 {
 	f->usual.is_known = o->inferred_options != NULL;
+	f->usual.knows_columns = is_inferred(o, BF_INFERRED_COLUMNS);
 	if (is_inferred(o, "skip_lines"))
 		f->usual.n_title_lines = count_in(o->skip_lines);
 	if (is_inferred(o, "delimiter"))

@@ -763,7 +763,7 @@
 	X(date_order, "date_order", DATE_ORDER, ON_COLUMN, \
 	  TOLD("the table's option"), ANYONE, FLAT, \
 	  "Whether the day or the month comes first in this column's dates.") \
-	X(inferred_options, "inferred_options", ANY, ON_COLUMN, \
+	X(inferred_options, "inferred_options", TEXT, ON_COLUMN, \
 	  NO_DEFAULT, ANYONE, FLAT, \
 	  "The column's options that were inferred at creation. The extension sets it.") \
 	X(member, "member", TEXT, ON_COLUMN, \

@@ -123,8 +123,12 @@ add_controls(BfFlatOptions *o, uint64_t lines, uint64_t values)
 	o->keeps_empty_rows = values % 5 == 0;
 	o->replaces_text = (values & 32) != 0;
 	if ((values & 64) != 0)
-		o->usual = (BfFlatUsual){
-			true, ',', (values & 128) != 0 ? BF_HEADER_ON : BF_HEADER_OFF, 0, {'.', BF_DATES_DMY}};
+		o->usual = (BfFlatUsual){true,
+								 ',',
+								 (values & 128) != 0 ? BF_HEADER_ON : BF_HEADER_OFF,
+								 0,
+								 {'.', BF_DATES_DMY},
+								 values % 7 < 4};
 }
 
 static void
@@ -137,6 +141,10 @@ check_bad_records(BfArena *a, BfSource *source, Table *t, const Result *whole)
 	FUZZ_CHECK(read_all(a, source, t, 1, &other));
 	FUZZ_CHECK(other.n_rows == whole->n_rows && other.n_bad == whole->n_bad);
 	t->options.bad_records = skips ? BF_BAD_NULL : BF_BAD_SKIP;
+	/* A word in an inferred column can become a row of NULLs, but is never skipped. Declared
+	 * columns take whatever inferred ones do. */
+	for (int32_t i = 0; i < t->n; i++)
+		t->columns[i].is_inferred &= skips;
 	FUZZ_CHECK(read_all(a, source, t, 1, &other));
 	FUZZ_CHECK(other.n_rows == whole->n_rows + (skips ? whole->n_bad : -whole->n_bad));
 }

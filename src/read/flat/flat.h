@@ -41,6 +41,9 @@ typedef struct BfFlatSpelling
 	BfDateOrder date_order;
 } BfFlatSpelling;
 
+/* In the option inferred_options, this word says that the columns have inferred options too. */
+#define BF_INFERRED_COLUMNS "columns"
+
 /* The CSV layout that a table's files shared at its creation. A member is 0 if they disagreed. It
  * resolves ambiguities in a file that agrees with it, and is ignored for other files. */
 typedef struct BfFlatUsual
@@ -52,6 +55,7 @@ typedef struct BfFlatUsual
 	BfFlatHeader header;
 	int32_t n_title_lines;
 	BfFlatSpelling spelling; /* on which the columns agreed; see follow.c */
+	bool knows_columns; /* the columns have their own spellings; false in a table of release 0.5 */
 } BfFlatUsual;
 
 typedef struct BfFlatOptions
@@ -122,10 +126,9 @@ typedef struct BfFlatColumn
 	int32_t number;		  /* the caller's own number for the column */
 	BfFlatSpelling given; /* the column's options that a user has set; they hold for all files */
 	BfFlatSpelling usual; /* the column's inferred options; BfFlatUsual says when they hold */
-	bool has_inferred_options; /* false in a table of release 0.5 */
-	bool is_inferred;		   /* the column's type was inferred, not declared by a user */
-	bool was_inferred; /* a numeric type was inferred, even if a user has changed it since */
-	bool is_reason;	   /* the column shows why a record is bad, and is in no file */
+	bool is_inferred;	  /* the column's type was inferred, not declared by a user */
+	bool was_inferred;	  /* a numeric type was inferred, even if a user has changed it since */
+	bool is_reason;		  /* the column shows why a record is bad, and is in no file */
 } BfFlatColumn;
 
 typedef struct BfFlatTable
@@ -161,8 +164,11 @@ extern bool bf_flat_needs_columns(const BfFlatFile *f);
 /* True if the first JSON objects lack a column but have a member that no column reads, as after a
  * rename. `note` then names both. */
 extern bool bf_flat_doubts_members(const BfFlatFile *f, BfError *note);
-/* True if other columns decide how a column's first values are read. `note` then names it. */
+/* True if other columns decide how a column's first values are read. `note` then names all such
+ * columns. */
 extern bool bf_flat_doubts_spelling(const BfFlatFile *f, BfError *note);
+/* True if a few characters at the file's beginning have overruled the option encoding. */
+extern bool bf_flat_doubts_encoding(const BfFlatFile *f, BfError *note);
 
 /* Whether reading a column relies on the guess that the point in 1.234 is a decimal point. */
 typedef enum BfFlatPoint

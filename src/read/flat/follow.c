@@ -8,6 +8,8 @@
  */
 #include "read/flat/internal.h"
 
+#include <stdio.h>
+
 #define EITHER_NUMBER (BF_READS_EITHER_POINT | BF_READS_EITHER_COMMA)
 
 bool
@@ -43,7 +45,9 @@ typedef struct Agreement
 static Agreement
 agreement_of(const BfFlatFile *f)
 {
-	Agreement all = {.keeps_separators = true, .keeps_orders = true};
+	Agreement all = {.keeps_separators = true,
+					 .keeps_orders = true,
+					 .knows_columns = f->table.options->usual.knows_columns};
 
 	for (int32_t i = 0; i < f->table.n_columns; i++)
 	{
@@ -56,7 +60,6 @@ agreement_of(const BfFlatFile *f)
 							c->usual.date_order == BF_DATES_UNORDERED ||
 							order == c->usual.date_order;
 		all.expects_comma |= c->usual.decimal_separator == ',';
-		all.knows_columns |= f->table.columns[i].has_inferred_options;
 		if (order != BF_DATES_UNORDERED ||
 			f->table.columns[i].usual.date_order != BF_DATES_UNORDERED)
 			all.punctuation |= c->readings & BF_READS_PUNCTUATION;
@@ -131,21 +134,17 @@ bfi_follow_usual(BfFlatFile *f)
 bool
 bf_flat_doubts_spelling(const BfFlatFile *f, BfError *note)
 {
-	for (const BfiFlatColumn *c = f->columns; c < f->columns + f->table.n_columns; c++)
-	{
-		const char *order =
-			c->member.date_order == BF_DATES_DMY ? "date_order 'dmy'" : "date_order 'mdy'";
-		const char *separator =
-			c->separator == ',' ? "decimal_separator ','" : "decimal_separator '.'";
+	char names[BF_ERROR_TEXT_MAX] = "";
+	size_t n = 0;
 
-		if (!c->follows)
-			continue;
-		bf_error(note, BF_ERR_VALUE,
-				 "column \"%s\" has ambiguous values, and is read with %s like other columns",
-				 c->put.field->name,
-				 (c->readings & BF_READS_EITHER_FIRST) != 0 ? order : separator);
-		note->hint = "Confirm or correct that option with ALTER COLUMN ... OPTIONS.";
-		return bf_error_object(note, bf_source_name(f->in.source)) == BF_ERR_VALUE;
-	}
-	return false;
+	for (const BfiFlatColumn *c = f->columns; c < f->columns + f->table.n_columns; c++)
+		if (c->follows && n < sizeof names)
+			n += (size_t) snprintf(names + n, sizeof names - n, ", \"%s\"", c->put.field->name);
+	if (n == 0)
+		return false;
+	bf_error(note, BF_ERR_VALUE,
+			 "other columns decide how the ambiguous values are read in column%s", names + 1);
+	note->hint = "Check the values, and set \"decimal_separator\" or \"date_order\" with ALTER "
+				 "COLUMN ... OPTIONS.";
+	return bf_error_object(note, bf_source_name(f->in.source)) == BF_ERR_VALUE;
 }

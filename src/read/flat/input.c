@@ -107,14 +107,10 @@ is_ascii(const BfBuffer *b)
 static BfStatus
 settle_encoding(BfiTextInput *in, BfError *err)
 {
-	bool is_utf8;
-
 	if (!in->may_be_utf8 || is_ascii(in->raw))
 		return BF_OK;
 	in->may_be_utf8 = false;
-	BF_TRY(bfi_is_utf8(in, in->raw, &is_utf8, err));
-	in->encoding = is_utf8 ? BFI_UTF8 : in->encoding;
-	return BF_OK;
+	return bfi_check_utf8(in, err);
 }
 
 /* Appends the raw bytes to the window. */

@@ -43,6 +43,7 @@ typedef struct BfiTextInput
 	BfBuffer *window;
 	BfBuffer *raw;	  /* bytes of another encoding that are not converted yet */
 	bool may_be_utf8; /* a code page is declared, but the text so far is ASCII */
+	bool doubts_utf8; /* a few characters have overruled the code page */
 	BfBuffer
 		/*
 		 * Text after `end`, held back because skip_last_lines may skip it; NULL if no lines are
@@ -141,10 +142,9 @@ typedef enum BfiCut
 
 /* ---- files in UTF-8 among those of a code page (utf8_check.c) ---- */
 
-/* Finds out whether a file is in UTF-8, although the options name a code page. `first` has the
- * file's first byte beyond ASCII. The file is read once more, unless those bytes rule UTF-8 out. */
-extern BfStatus
-bfi_is_utf8(const BfiTextInput *in, const BfBuffer *first, bool *out, BfError *err) BF_MUST_CHECK;
+/* Changes the input's encoding to UTF-8 if the file is in that. in->raw has the file's first byte
+ * beyond ASCII. The file is read once more, unless those bytes rule UTF-8 out. */
+extern BfStatus bfi_check_utf8(BfiTextInput *in, BfError *err) BF_MUST_CHECK;
 
 /* ---- lists in option values (list.c) ---- */
 

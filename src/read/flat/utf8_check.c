@@ -17,6 +17,7 @@
 typedef struct Evidence
 {
 	int64_t weight; /* of the valid characters beyond ASCII, up to an invalid byte */
+	int64_t n_characters;
 	bool is_invalid;
 	bool has_latin;	   /* a letter of a European alphabet */
 	bool has_long;	   /* a character of three or four bytes */
@@ -46,6 +47,7 @@ weigh(Evidence *e, const uint8_t *p, size_t n)
 		else if (*p >= 0x80)
 		{
 			e->rest = 1 + (*p >= 0xe0) + (*p >= 0xf0);
+			e->n_characters++;
 			e->has_latin |= *p <= LATIN_LEAD_MAX;
 			e->has_long |= *p >= 0xe0;
 			if (!e->after_letter || may_follow_letter(*p))
@@ -63,24 +65,26 @@ refuse(const BfiTextInput *in, const char *text, BfError *err)
 
 /* In an encoding with pairs, many characters look like two bytes of UTF-8. */
 static BfStatus
-judge(const BfiTextInput *in, const Evidence *e, bool *out, BfError *err)
+judge(BfiTextInput *in, const Evidence *e, BfError *err)
 {
 	const bool has_pairs = in->options->code_pairs != NULL;
 	const bool is_sure = e->weight >= CHARACTERS_SURE;
+	const bool is_utf8 = !e->is_invalid && (has_pairs ? is_sure : e->weight > 0);
 
-	if (e->is_invalid && is_sure && !has_pairs)
+	if (e->is_invalid && e->n_characters >= CHARACTERS_SURE && !has_pairs)
 		return refuse(in, "the file begins in UTF-8, and continues in another encoding", err);
-	*out = !e->is_invalid && (has_pairs ? is_sure : e->weight > 0);
-	if (*out && !e->has_long && (has_pairs || !(is_sure || e->has_latin)))
+	if (is_utf8 && !e->has_long && (has_pairs || !(is_sure || e->has_latin)))
 		return refuse(in, "the file can be in UTF-8, or in the encoding of option \"encoding\"",
 					  err);
+	in->encoding = is_utf8 ? BFI_UTF8 : in->encoding;
+	in->doubts_utf8 = is_utf8 && e->n_characters < CHARACTERS_SURE;
 	return BF_OK;
 }
 
 /* Reads one block more than is needed to be sure, so that the answer does not depend on the size
  * of the caller's window. */
 static BfStatus
-check_file(BfArena *a, const BfiTextInput *in, bool *out, BfError *err)
+check_file(BfArena *a, BfiTextInput *in, BfError *err)
 {
 	Evidence e = {0};
 	BfFileStream *stream;
@@ -97,24 +101,37 @@ check_file(BfArena *a, const BfiTextInput *in, bool *out, BfError *err)
 		weigh(&e, block, n);
 	}
 	e.is_invalid |= n < READ_BYTES && e.rest > 0 && e.weight < CHARACTERS_SURE;
-	return judge(in, &e, out, err);
+	return judge(in, &e, err);
 }
 
 BfStatus
-bfi_is_utf8(const BfiTextInput *in, const BfBuffer *first, bool *out, BfError *err)
+bfi_check_utf8(BfiTextInput *in, BfError *err)
 {
+	const BfBuffer *first = in->raw;
 	Evidence e = {0};
 	BfStatus status;
 	BfArena *a;
 
-	*out = false;
 	weigh(&e, first->data, first->len < READ_BYTES ? first->len : READ_BYTES);
 	if (e.is_invalid)
-		return judge(in, &e, out, err);
+		return judge(in, &e, err);
 	a = bf_arena_new(first->host, "check of an encoding", BFI_SCRATCH_BYTES_MAX);
 	if (a == NULL)
 		BF_FAIL(err, BF_ERR_NOMEM, "out of memory");
-	status = check_file(a, in, out, err);
+	status = check_file(a, in, err);
 	bf_arena_free(a);
 	return status;
+}
+
+bool
+bf_flat_doubts_encoding(const BfFlatFile *f, BfError *note)
+{
+	if (!f->in.doubts_utf8)
+		return false;
+	bf_error(note, BF_ERR_VALUE,
+			 "the file is read as UTF-8 in spite of option \"encoding\", on the evidence of few "
+			 "characters");
+	note->hint = "Check those characters. A byte order mark at the beginning of a file in UTF-8 "
+				 "removes the doubt.";
+	return bf_error_object(note, bf_source_name(f->in.source)) == BF_ERR_VALUE;
 }

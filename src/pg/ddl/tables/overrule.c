@@ -116,8 +116,7 @@ drops_column(const List *commands, const char *column)
 	return false;
 }
 
-/* Returns a list of the further command that the column needs, if any. Its list of inferred options
- * stays while the files do, even if it is empty (read/flat/follow.c). */
+/* Returns a list of the further command that the column needs, if any. */
 static List *
 overrule_column(Form_pg_attribute att, const List *commands, const List *of_table)
 {
@@ -138,12 +137,12 @@ overrule_column(Form_pg_attribute att, const List *commands, const List *of_tabl
 		if ((names_other_files(of_table) || bifang_option_in(of_table, of_columns[i]) != NULL) &&
 			bf_options_forget_inferred(rest, of_columns[i]))
 			changes = lappend(changes, bifang_option_change(of_columns[i], NULL));
-	if (strcmp(rest, inferred) == 0 && !names_other_files(of_table))
+	if (strcmp(rest, inferred) == 0)
 		return NIL;
 	cmd = makeNode(AlterTableCmd);
 	cmd->subtype = AT_AlterColumnGenericOptions;
 	cmd->name = pstrdup(name);
-	cmd->def = (Node *) lappend(changes, list_change(names_other_files(of_table) ? NULL : rest));
+	cmd->def = (Node *) lappend(changes, list_change(rest[0] != '\0' ? rest : NULL));
 	return list_make1(cmd);
 }
 

@@ -213,6 +213,8 @@ bf_layout_choice_finish(const BfLayoutChoice *c, const char *table, BfChosenOpti
 		return BF_OK;
 	BF_TRY(bf_buffer_new(c->arena, TEXT_BYTES_MAX, &b, err));
 	BF_TRY(list_options(b, out, false, err));
+	if (has_column_options(c))
+		BF_TRY(bf_text_put(b, ", " BF_INFERRED_COLUMNS, err));
 	BF_TRY(bf_text_end(b, &names, err));
-	return add_option(c, "inferred_options", out->n > 0 ? names + strlen(", ") : names, out, err);
+	return add_option(c, "inferred_options", names + strlen(", "), out, err);
 }

@@ -105,7 +105,8 @@ open_file(BfArena *a, BfOpenFile *f, BfError *err)
 	BF_TRY(open_head(a, &f->access, &file, err));
 	f->own = file;
 	f->needs_columns = bf_flat_needs_columns(file);
-	if (bf_flat_doubts_members(file, &notice) || bf_flat_doubts_spelling(file, &notice))
+	if (bf_flat_doubts_spelling(file, &notice) || bf_flat_doubts_members(file, &notice) ||
+		bf_flat_doubts_encoding(file, &notice))
 		BF_TRY_PTR(a, f->notice, bf_arena_memdup(a, &notice, sizeof notice), err);
 	return BF_OK;
 }

@@ -105,7 +105,7 @@ for my $case ([ 'WIN1252', 'cp1252', "Ren\x{e9}e" ], [ 'SJIS', 'cp932', "\x{6771
 	for my $n_rows (0, 300_000)
 	{
 		folder({ %files, 'd.csv' => encode('UTF-8', "name,n\n" . "Bo,4\n" x $n_rows . "$name,5\n") }, 'n int', "encoding '$option'");
-		is(said(q{ALTER TABLE f ADD name text; SELECT count(DISTINCT name), sum(n) FROM f WHERE n IN (1, 3, 5)}), '1|9', "and with other UTF-8, after $n_rows rows");
+		is(said(q{SET client_min_messages = warning; ALTER TABLE f ADD name text; SELECT count(DISTINCT name), sum(n) FROM f WHERE n IN (1, 3, 5)}), '1|9', "and with other UTF-8, after $n_rows rows");
 	}
 	folder({ 'a.csv' => encode('UTF-8', "name,n\n" . substr($name, -2, 1) . ",1\n") . "Bo,4\n" x 300_000 . encode($encoding, "$name,1\n") }, 'n int', "encoding '$option'");
 	is(said('SELECT count(*) FROM f'), 300_002, 'a character that is UTF-8 by chance does not decide');
@@ -117,6 +117,9 @@ for my $case ([ 'WIN1250', encode('cp1250', "T\x{11a}\x{17d}BA\n") ], [ 'WIN1251
 
 	like(folder({ 'a.csv' => join q{}, "name\n", @lines }, 'name text', "encoding '$option'"), qr/ERROR:.*in[ ]UTF-8.*\nHINT/x, "a file that can be $option or UTF-8 is refused");
 }
+my $word = "\x{434}\x{456}\x{457}";
+like(folder({ 'a.csv' => encode('cp1251', "name\n$word\n") }, 'name text', q{encoding 'WIN1251'}), qr/NOTICE:.*read[ ]as[ ]UTF-8/x, 'few characters overrule the option only with a NOTICE');
+is(folder({ 'a.csv' => encode('cp1251', "name\n$word\n$word\n\x{41a}\x{438}\n") }, 'name text', q{encoding 'WIN1251'}), encode('UTF-8', "(\x{41a}\x{438})\n($word)\n($word)"), '... and not before other ones');
 
 # ---- a first line that can be data
 

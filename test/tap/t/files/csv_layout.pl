@@ -16,7 +16,7 @@ sub read_as { my @arguments = @_; create(@arguments); return rows($quiet); }
 # ---- one decision
 
 my $german = "Report\n\nid;amount;day\n1;1.234,5;31.01.2026\n";
-my $decided = '{delimiter=;,header=true,skip_lines=2,"decimal_separator=,",date_order=dmy,"inferred_options=delimiter, header, skip_lines, decimal_separator, date_order"}';
+my $decided = '{delimiter=;,header=true,skip_lines=2,"decimal_separator=,",date_order=dmy,"inferred_options=delimiter, header, skip_lines, decimal_separator, date_order, columns"}';
 for my $columns (q{}, 'id int, amount numeric, day date')
 {
 	is(create($german, $columns) =~ s/\A.*?NOTICE:\s+//rx, q{table "f" gets the options delimiter ';', header 'true', skip_lines '2', decimal_separator ',', date_order 'dmy'},
@@ -37,7 +37,7 @@ has(rows(), [ 'day or the month first', '"date_order"' ], 'a file from another s
 has(rows(q{ALTER FOREIGN TABLE f OPTIONS (date_order 'dmy');}), ['01/31/2026 has day and month in another order'], 'ADD makes an inferred option the user\'s, which holds for all files');
 has(said(q{ALTER TABLE f OPTIONS (date_order 'mdy')}), ['more than once'], '... and then an ordinary one');
 said(q{ALTER FOREIGN TABLE f OPTIONS (DROP skip_lines, SET delimiter ';')});
-has(options(), ['"inferred_options=header, decimal_separator"'], '... as do SET and DROP');
+has(options(), ['"inferred_options=header, decimal_separator, columns"'], '... as do SET and DROP');
 
 is(create([], 'id int, day date'), q{}, 'declared columns may come before their files');
 add("day|id\n31/01/2026|1\n");

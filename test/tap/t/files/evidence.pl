@@ -46,8 +46,13 @@ for my $case ([ '31/01/2026;', '01/02/2026;03/02/2026', 'date', '2026-02-03' ], 
 
 	create("a;b\n$first\n", "a $type, b $type");
 	add("a;b\n$later\n");
-	has(rows(), $expected eq 'ERROR' ? [ 'ERROR', 'can have' ] : [ "|$expected;", 'NOTICE', 'column "b" has ambiguous values' ], "$later after $first: $expected");
+	has(rows(), $expected eq 'ERROR' ? [ 'ERROR', 'can have' ] : [ "|$expected;", 'NOTICE', 'are read in column "b"' ], "$later after $first: $expected");
 }
+create("a;b;c;d\n2,50;;;\n", 'a numeric, b numeric, c numeric, d numeric');
+add("a;b;c;d\n2,50;$_\n") for '1,200;1,300;', ';;1,400', ';;1,500';
+is(join(q{;}, rows() =~ /read[ ]in[ ]column[ ]([^;]*)/gx), '"b", "c";"d"', 'each column that follows is named once');
+create("price;lat\n2,50;48.137\n", q{});
+has(rows('ALTER TABLE f DROP price;'), [ 'ERROR', '48.137 can have' ], 'a dropped column decides no more than before');
 create("a;b\n2,50;12\n", 'a numeric, b int');
 add("a;b\n2,50;1.200\n");
 is(rows(), '2.50|12;2.50|1200', 'a declared integer has only one reading');
@@ -83,7 +88,7 @@ for my $case ([ q{OPTIONS (date_order 'mdy')}, 1 ], [ q{OPTIONS (SET date_order 
 	my ($change, $has_option) = @{$case};
 
 	create($both, 'a numeric, b date');
-	is(said("ALTER TABLE f $change") . column_options() =~ s/;b:inferred_options=\z//rx, $stored =~ s/;.*//rx, "$change replaces the inferred option of the column");
+	is(said("ALTER TABLE f $change") . column_options(), $stored =~ s/;.*//rx, "$change replaces the inferred option of the column");
 	is(options() =~ /date_order=mdy/x ? 1 : 0, $has_option, '... on the table');
 }
 create($both, 'a numeric, b date');

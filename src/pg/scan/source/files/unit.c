@@ -3,11 +3,16 @@
  */
 #include "pg/scan/source/files/internal.h"
 
+#include "utils/memutils.h"
+
 #include "pg/scan/read/unit.h"
 #include "pg/scan/read/worklist.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
+
+#define NOTICES_MAX 10
 
 /* Returns one field for each vector of the scan. */
 static const BfSchema *
@@ -61,6 +66,21 @@ ask(BifangScan *s, BfArena *a, const BfSchema *schema, BfProjection *projection,
 	*filter = bifang_scan_row_filter(s, a, bifang_scan_pred(s, a), s->cols.n_vectors, NULL);
 }
 
+/* Many files can have the same notice. */
+static void
+tell_once(const BifangScan *s, const BfError *notice)
+{
+	BifangFilesWork *work = bifang_files_work(s->work);
+	MemoryContext old;
+
+	if (list_length(work->notices) == NOTICES_MAX || bifang_has_text(work->notices, notice->text))
+		return;
+	bifang_warn(NOTICE, notice);
+	old = MemoryContextSwitchTo(GetMemoryChunkContext(work));
+	work->notices = lappend(work->notices, pstrdup(notice->text));
+	MemoryContextSwitchTo(old);
+}
+
 static void
 open_file(BifangScan *s, BfArena *a, const BfScanUnit *u, BfProjection *projection)
 {
@@ -73,11 +93,8 @@ open_file(BifangScan *s, BfArena *a, const BfScanUnit *u, BfProjection *projecti
 	BfOpenFile *file =
 		BIFANG_RESULT(BfOpenFile *, bifang_unit_open, s->work, a, u, &s->open.count->io);
 
-	if (file->notice != NULL && u->piece == 0 && !work->has_given_notice)
-	{
-		bifang_warn(NOTICE, file->notice);
-		work->has_given_notice = true;
-	}
+	if (file->notice != NULL && u->piece == 0)
+		tell_once(s, file->notice);
 	s->open.schema = choose_columns(s, a, file, &read);
 	if (file->n_rows >= 0)
 		bifang_files_remember(s->work, u->source, file->n_rows);
