@@ -251,13 +251,14 @@ repeats_header(const BfiLayout *l, const BfiRecord *r)
 		   memcmp(r->end - l->header.len, l->header.ptr, l->header.len) == 0;
 }
 
-/* Returns whether an empty line of the rows' width is a row. */
+/* Returns whether a line of empty fields is a row. An empty file has no columns to keep it in. */
 static bool
 keeps_empty_row(const BfFlatFile *f)
 {
-	if (!f->table.options->keeps_empty_rows)
-		bfi_leave_out(f, BF_LEFT_EMPTY, bfi_input_offset(&f->in, f->record.start), 1, NULL);
-	return f->table.options->keeps_empty_rows;
+	if (f->table.options->keeps_empty_rows && f->layout.n_cells > 0)
+		return true;
+	bfi_leave_out(f, BF_LEFT_EMPTY, bfi_input_offset(&f->in, f->record.start), 1, NULL);
+	return false;
 }
 
 /* In a single column, COPY writes NULL as an empty line. Passes the line ends at the input's
@@ -293,8 +294,8 @@ is_row(const BfFlatFile *f)
 	const BfiLayout *l = &f->layout;
 
 	if (bfi_record_is_empty(r))
-		return r->n == l->n_cells && (*r->start != l->dialect.comment || *r->start == 0) &&
-			   keeps_empty_row(f);
+		return (r->n > 1 || l->n_cells == 1) &&
+			   (*r->start != l->dialect.comment || *r->start == 0) && keeps_empty_row(f);
 	if (!repeats_header(l, r))
 		return true;
 	if (bfi_input_offset(&f->in, r->start) != l->header_offset)

@@ -195,7 +195,7 @@ bf_flat_reader(BfFlatFile *f, const BfProjection *projection, const int32_t *col
 			   BfFlatPiece piece, BfReader **out, BfError *err) BF_MUST_CHECK;
 
 /* The reasons why a line gives no row, with the most serious one first. Comments, lines that an
- * option skips by their place, and empty lines of another width than the rows do not count. */
+ * option skips by their place, and blank lines between rows of several fields do not count. */
 typedef enum BfLeftOutKind
 {
 	BF_LEFT_BAD,

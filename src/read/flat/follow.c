@@ -81,21 +81,19 @@ take_order(const Agreement *all, const BfFlatColumn *of_table, BfiFlatColumn *c)
 	c->follows |= is_lent;
 }
 
-/* An integer has only one reading of 1.234, and without a doubt the reader takes it for a fraction.
- */
+/* Without a doubt, the reader takes 1.234 for a fraction. A declared integer has only one reading
+ * of it, so that column also follows if its first values need nothing. */
 static bool
 may_take_separator(const BfFlatFile *f, const BfFlatColumn *of_table, BfiFlatColumn *c)
 {
 	const uint32_t in_doubt = c->doubts_point ? EITHER_NUMBER : BF_READS_EITHER_COMMA;
+	const bool is_integer = bf_flat_is_declared_integer(of_table);
+	const bool follows = (c->readings & in_doubt) != 0 &&
+						 bf_flat_may_follow(c->readings, is_integer, c->usual.decimal_separator,
+											f->layout.dialect.delimiter);
 
-	if (bf_flat_is_declared_integer(of_table))
-		return true;
-	if ((c->readings & in_doubt) == 0 ||
-		!bf_flat_may_follow(c->readings, false, c->usual.decimal_separator,
-							f->layout.dialect.delimiter))
-		return false;
-	c->follows = true;
-	return true;
+	c->follows |= follows;
+	return follows || is_integer;
 }
 
 /* A later file with decimal commas can still put an assumed point in doubt (bf_flat_point). */

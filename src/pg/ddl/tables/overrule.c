@@ -67,15 +67,20 @@ static List *
 drops_of_table(Oid relid, char *rest, bool has_format)
 {
 	const bool keeps_names = !has_format && bf_options_forget_inferred(rest, "match_by_name");
+	const bool has_columns = bf_options_forget_inferred(rest, BF_INFERRED_COLUMNS);
 	List *changes =
 		list_make1(list_change(has_format ? NULL : (keeps_names ? "match_by_name" : "")));
 	List *names = NIL;
 
 	if (rest[0] == '\0')
 		return changes;
-	ereport(NOTICE,
-			(errmsg("table \"%s\" loses the inferred options %s", get_rel_name(relid), rest),
-			 errhint("Set those that also hold for the new files.")));
+	ereport(
+		NOTICE,
+		(errmsg("table \"%s\" loses the inferred options %s", get_rel_name(relid), rest),
+		 has_columns
+			 ? errdetail("Its columns lose their inferred decimal_separator and date_order too.")
+			 : 0,
+		 errhint("Set those that also hold for the new files.")));
 	if (SplitGUCList(rest, ',', &names))
 		bifang_foreach (const char, name, names)
 			if (bifang_table_option(relid, name) != NULL)

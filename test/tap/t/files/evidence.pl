@@ -55,7 +55,7 @@ create("price;lat\n2,50;48.137\n", q{});
 has(rows('ALTER TABLE f DROP price;'), [ 'ERROR', '48.137 can have' ], 'a dropped column decides no more than before');
 create("a;b\n2,50;12\n", 'a numeric, b int');
 add("a;b\n2,50;1.200\n");
-is(rows(), '2.50|12;2.50|1200', 'a declared integer has only one reading');
+has(rows(), [ '2.50|12;2.50|1200;', 'NOTICE', 'read in column "b"' ], 'a declared integer has only one reading, and is named too');
 
 # ---- dates
 
@@ -92,8 +92,8 @@ for my $case ([ q{OPTIONS (date_order 'mdy')}, 1 ], [ q{OPTIONS (SET date_order 
 	is(options() =~ /date_order=mdy/x ? 1 : 0, $has_option, '... on the table');
 }
 create($both, 'a numeric, b date');
-said("ALTER TABLE f OPTIONS (SET location '$dir/')");
-is(column_options(), q{}, 'a new location drops them');
+like(said("ALTER TABLE f OPTIONS (SET location '$dir/')"), qr/date_order\nDETAIL:.*columns[ ]lose/x, 'a new location tells of them');
+is(column_options(), q{}, '... and drops them');
 create("a;b\n1.200;2,5\n", 'a numeric, b numeric', q{decimal_separator ','}, q{header 'true'}, q{inferred_options 'decimal_separator'}, q{delimiter ';'});
 is(rows(), '1200|2.5', 'a table that release 0.5 has stored keeps its one separator');
 

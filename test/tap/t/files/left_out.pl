@@ -85,6 +85,12 @@ for my $case ([ ",\n,\n", 'a int, b int' ], [ "\n\n", 'a int' ])
 	like(told('SELECT count(*) FROM f'), qr/\A0\nleft[ ]out[ ]2[ ]lines/x, "a file of only empty rows is told of, for ($case->[1])");
 	is(told(q{ALTER TABLE f OPTIONS (keep_empty_rows 'true'); SELECT count(*) FROM f}), 2, '... and kept');
 }
+for my $text (",\n,\n", ",,\n,,\n", "a,b\n,,\n,,,\n")
+{
+	create($text, 'a int, b int', q{delimiter ','});
+	like(told('SELECT count(*) FROM f'), qr/\A0\nleft[ ]out[ ]2[ ]lines/x, 'empty fields are told of at any width: ' . $text =~ s/\n/ /grx);
+}
+has(read_as("a,b\n1,2\n,,\n3,4\n", 'a int, b int', q{keep_empty_rows 'true'}), [ 'ERROR', '3 fields instead of 2' ], '... and must have the right one to be kept');
 
 # ---- titles and headers
 
