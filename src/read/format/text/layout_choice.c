@@ -140,7 +140,7 @@ put_doubts(const BfLayoutChoice *c, BfBuffer *detail, BfBuffer *hint, BfError *e
 		 "set to ' '."},
 		{c->single_quotes, "the values of a column keep their single quotes",
 		 "If those are no part of the values, create the table with option \"quote\" set to ''''."},
-		{c->partial, "only the first objects were read, so a later member has no column",
+		{c->partial, "only the first objects were read, so a member that they lack has no column",
 		 "ALTER FOREIGN TABLE can add a column for it."}};
 
 	for (size_t i = 0; i < sizeof all / sizeof *all; i++)

@@ -117,7 +117,7 @@ is(read_as("Measured on Monday, 5 January, by the lab\nx,y\n1,2\n3,4\n5,6\n", q{
 # ---- JSON
 
 has(create('{"id":1,"amount":5,"d":2026}', 'id int, amuont int, d date'), [ 'WARNING', '"amuont"', 'WARNING', '"d"', 'year' ], 'CREATE warns of a misspelt member, and of a year as a date');
-has(create([ ('{"a":1}') x 5, qq({"a":1}\n) x 5000 . '{"b":1}' ], q{}), ['a later member has no column'], 'it says that it has not seen all members');
+has(create([ ('{"a":1}') x 5, qq({"a":1}\n) x 5000 . '{"b":1}' ], q{}), ['a member that they lack has no column'], 'it says that it has not seen all members');
 has(create('{"n":2,"results":[{"id":1},{"id":2}]}', q{}), [q{"array_path" set to 'results'}], 'one object names the option for its array');
 my $features = '{"about":"' . 'x' x 5e6 . '","features":[' . join(q{,}, ('{"id":2,"geometry":{"type":"Point"}}') x 150_000) . ']}';
 has(create($features, q{}), [ 'ERROR', '"array_path"' ], '... also a large one');
