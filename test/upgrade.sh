@@ -11,34 +11,6 @@ releases=$RUN/releases
 log=$OUT/test/upgrade.log
 mkdir -p "$releases" "$(dirname "$log")"
 
-compiler="$(make -s --no-print-directory print-CCACHE print-CC PG_CONFIG="$PG_CONFIG" | xargs)"
-
-# compile DIR FLAGS ARGUMENT...: releases need make's built-in rules, which our MAKEFLAGS would switch off.
-compile() {
-	MAKEFLAGS='' make -s -j"${JOBS:-2}" -C "$1" PG_CONFIG="$PG_CONFIG" CC="$compiler" CCACHE= with_llvm=no PG_CFLAGS="-std=gnu11 -O0 -g0 -w -U_FORTIFY_SOURCE $2" "${@:3}"
-}
-
-# Compiles a release's src/pg with today's precompiled headers. A few files clash with those, and are left to the plain build.
-compile_with_precompiled() {
-	local objects
-	mapfile -t objects < <(find "$1/src/pg" -name '*.c' -printf 'src/pg/%P\n' | sed 's/c$/o/')
-	cp "$OUT/pg/build/include/precompiled.h" "$1/" &&
-		compile "$1" '' --eval "%.h.gch: %.h; \$(COMPILE.c) -o \$@ \$<" precompiled.h.gch &&
-		compile "$1" '-include precompiled.h -fpch-preprocess' -k "${objects[@]}"
-}
-
-# Without optimization, which is three times quicker. The build is kept for the next run.
-build() {
-	local commit=$1 dir=$2
-	[ "$(cat "$dir/built" 2>/dev/null)" != "$commit $("$PG_CONFIG" --version)" ] || return 0
-	rm -rf "$dir"
-	mkdir -p "$dir"
-	git archive "$commit" | tar -xf - -C "$dir" || return
-	compile_with_precompiled "$dir" >"$dir/precompiled.log" 2>&1
-	compile "$dir" '' all-lib &&
-		chmod -R a+rX "$dir" && echo "$commit $("$PG_CONFIG" --version)" >"$dir/built"
-}
-
 case ${1:-} in
 	"") wanted=$(cut -d' ' -f1 test/upgrade/releases) ;;
 	newest) wanted=$(tail -1 test/upgrade/releases | cut -d' ' -f1) ;;
@@ -46,15 +18,15 @@ case ${1:-} in
 esac
 built=() skipped=0
 for version in $wanted; do
-	commit=$(sed -n "s/^$version //p" test/upgrade/releases)
-	[ -n "$commit" ] || die "no release $version in test/upgrade/releases"
-	if ! git cat-file -e "$commit^{commit}" 2>/dev/null; then
-		echo "SKIPPED upgrade from $version: commit $commit is not in this checkout"
-		skipped=$((skipped + 1))
-		continue
-	fi
-	build "$commit" "$releases/$version" || die "release $version does not build"
-	built+=("$version")
+	test/tools/release.sh "$version" >/dev/null
+	case $? in
+		0) built+=("$version") ;;
+		77)
+			echo "SKIPPED upgrade from $version: its commit is not in this checkout"
+			skipped=$((skipped + 1))
+			;;
+		*) die "release $version does not build" ;;
+	esac
 done
 
 : >"$log"
