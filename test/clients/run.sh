@@ -6,6 +6,8 @@
 # shellcheck source=test/lib.sh
 . "$(dirname "$0")/../lib.sh"
 cd "$ROOT" || exit 2
+# shellcheck source=test/clients/install.sh
+. test/clients/install.sh
 
 quick=(dbt dlt sqlalchemy django ibis duckdb odbc jdbc)
 all=("${quick[@]}" sqlmesh superset dashboard)
@@ -15,28 +17,14 @@ for part; do
 	[ -f "test/clients/with_$part.py" ] || die "there is no part $part; choose from: ${all[*]}"
 done
 
-# No tool reports its use, looks for a newer version or downloads a browser.
-export DO_NOT_TRACK=1 DBT_SEND_ANONYMOUS_USAGE_STATS=false DBT_VERSION_CHECK=false RUNTIME__DLTHUB_TELEMETRY=false
-export SQLMESH__DISABLE_ANONYMIZED_ANALYTICS=true SCARF_ANALYTICS=false SE_AVOID_STATS=true SE_OFFLINE=true
-
 jdbc_version=42.7.4
 export LOGS=$OUT/test/clients JDBC_JAR=$ROOT/build/jdbc/postgresql-$jdbc_version.jar
 export SQLMESH_HOME=$LOGS/sqlmesh MAX_FORK_WORKERS=1
 
-# Superset and SQLMesh need other versions of libraries than the rest. Later versions of dbt download a program while they are installed.
-# Ibis fails with the newest sqlglot, and Superset with the newest Flask-Caching. Superset also imports two packages that it does not declare.
-declare -A packages=(
-	[clients]='dbt-core==1.9.11 dbt-postgres==1.9.1 dbt-adapters==1.25.0 SQLAlchemy==2.1.10 pandas==3.1.2 Django==5.2.20
-		dlt[postgres]==1.31.0 psycopg[binary]==3.3.11 adbc-driver-postgresql==1.13.0 pyarrow==27.0.0 pyodbc==5.5.0
-		ibis-framework[postgres]==12.0.0 sqlglot==28.10.1 duckdb==1.5.5 duckdb-extension-postgres-scanner==1.5.5'
-	[sqlmesh]='sqlmesh==0.236.4 psycopg2-binary==2.9.13 psycopg[binary]==3.3.11'
-	[superset]='apache-superset==6.1.0 Flask==2.3.3 Flask-Caching==2.3.1 cachetools rich psycopg2-binary==2.9.13 psycopg[binary]==3.3.11'
-)
 declare -A environments=([sqlmesh]=sqlmesh [superset]=superset [dashboard]=superset)
 
 # install_for PART ENVIRONMENT
 install_for() {
-	local names
 	case $1 in
 		odbc) test/tools/deps.sh odbc && odbcinst -q -d -n 'PostgreSQL Unicode' ;;
 		dashboard) test/tools/deps.sh browser && hash chromium chromedriver ;;
@@ -45,8 +33,7 @@ install_for() {
 			[ -s "$JDBC_JAR" ] || timeout 300 mvn -q -B dependency:copy -Dartifact=org.postgresql:postgresql:$jdbc_version -DoutputDirectory="${JDBC_JAR%/*}"
 			;;
 	esac || return
-	read -ra names <<<"${packages[$2]//$'\n'/ }"
-	timeout --verbose 900 test/tools/venv.sh "$ROOT/build/venv/$2" "${names[@]}"
+	install_clients "$2"
 }
 
 # Starts the server, and creates the twins with this interpreter. A worker would change the counters between two plans that are compared.

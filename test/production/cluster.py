@@ -76,6 +76,9 @@ class Rest(Machine):
 
     def __init__(self, site):
         super().__init__(site, "rest")
+        self.start()
+
+    def start(self):
         self.spawn(self.example("bifang_rest --listen"))
         self.prefix = wait_until("bifang_rest answers", lambda: self.get("config?warehouse=lake"))["overrides"]["prefix"]
 

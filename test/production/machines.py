@@ -62,6 +62,8 @@ class Site(contextlib.ExitStack):
     def __init__(self, name, store):
         super().__init__()
         self.name, self.store, self.ports = name, store, {}
+        # The directory of programs of each machine that has an installation of its own.
+        self.programs = {}
         self.dir, self.logs, self.warehouse = servers.WORK / name, LOGS / name, f"lake/{name}"
         self.s3 = servers.s3_client(store.endpoint)
         self.dice = random.Random(f"{SEED} {name}")
@@ -99,8 +101,8 @@ class Site(contextlib.ExitStack):
 class Machine:
     """A directory in which the server's user runs commands, and one lasting process."""
 
-    def __init__(self, site, name, pgbin=PGBIN):
-        self.site, self.name, self.pgbin, self.process = site, name, pgbin, None
+    def __init__(self, site, name, pgbin=None):
+        self.site, self.name, self.pgbin, self.process = site, name, pgbin or site.programs.get(name, PGBIN), None
         self.dir, self.log = site.dir / name, site.logs / f"{name}.log"
         self.dir.mkdir()
         shutil.chown(self.dir, USER.pw_uid, USER.pw_gid)
@@ -108,7 +110,7 @@ class Machine:
         self.environment = {key: value for key, value in os.environ.items() if re.match("AWS_EC2_|AZURE_.*_HOST|GCE_", key)} | {
             "HOME": str(self.dir),
             "LC_ALL": "C.UTF-8",
-            "PATH": f"{pgbin}:{TOOLS}/usr/bin:/usr/bin:/bin",
+            "PATH": f"{self.pgbin}:{TOOLS}/usr/bin:/usr/bin:/bin",
             "PYTHONPATH": f"{TOOLS}/usr/lib/python3/dist-packages",
             "LD_LIBRARY_PATH": f"{TOOLS}/usr/lib/{sysconfig.get_config_var('MULTIARCH')}",
         }
@@ -116,7 +118,7 @@ class Machine:
 
     def example(self, words, own_name=None):
         """The manual's only code block with these words, with this machine's addresses and paths. `own_name` is its name there."""
-        (text,) = (block for block in re.findall(r"^```\w+\n(.*?)^```$", PAGE, re.M | re.S) if words in block)
+        (text,) = (block for block in re.findall(r"^ *```\w+\n(.*?)^ *```$", PAGE, re.M | re.S) if words in block)
         replacements = ({own_name: self.name} if own_name else {}) | {
             "http://minio.example:9000": self.site.store.endpoint,
             "s3://lake/shop": f"s3://{self.site.warehouse}",
@@ -174,7 +176,7 @@ class Machine:
 class Server(Machine):
     """A machine with PostgreSQL and pgBackRest."""
 
-    def __init__(self, site, name, pgbin=PGBIN):
+    def __init__(self, site, name, pgbin=None):
         super().__init__(site, name, pgbin)
         self.data, self.port, self.is_frozen = self.dir / "data", site.port(f"{name}.example:5432"), False
         # No test cuts the power. With mmap, a killed server leaves nothing in /dev/shm.

@@ -44,7 +44,7 @@ def keep_busy(site, primary):
 
 
 def restore(server, moment):
-    server.run(re.sub("--target='.*?'", f"--target='{moment:%F %T.%f%z}'", server.example("--type=time")))
+    server.run(re.sub("--target='.*?'", f"--target='{moment:%F %T.%f%z}'", server.example("--archive-mode=off restore")))
     Server.start(server)
 
 

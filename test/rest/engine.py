@@ -5,7 +5,7 @@
 
 Each line of standard input is a statement as a JSON string: SQL, or for PyIceberg a Python expression. Standard output gets a line of
 JSON for each, {"rows": [...]} or {"error": text}. check.py runs this, with CATALOG_URI, WORK and PEERS.
-With VENDED, the engine asks for keys as docs/rest-catalog.md says.
+With VENDED, the engine asks for keys as docs/rest-catalog.md says. MANUAL names the directory docs of another release.
 """
 
 import json
@@ -22,7 +22,7 @@ from typing import Any
 from read_with import running_trino
 
 Run = Callable[[str], list[Any]]
-PAGE = Path(__file__).parents[2] / "docs/other-engines.md"
+PAGE = Path(os.environ.get("MANUAL") or Path(__file__).parents[2] / "docs") / "other-engines.md"
 WORK = Path(os.environ["WORK"])
 
 
