@@ -78,6 +78,11 @@ for my $from ('@ JOIN (SELECT shop, since AS t FROM opened) o USING (shop)', q{(
 agrees(q{SELECT (SELECT count(*) FILTER (WHERE ts + g * (SELECT interval '1 day') > '2026-01-05Z') FROM @) FROM generate_series(1, 4) g}, 'parameters beside the column');
 is(sql(q{SELECT count(*) FILTER (WHERE id < 0 AND ts > to_timestamp(1 / (extract(year FROM now()) * 0))) FROM e}), 0, 'a time that fails raises no error where no row needs it');
 
+sql(q{CREATE TABLE visits_h AS SELECT date_trunc('day', ts) AS ts, shop FROM h; CREATE FOREIGN TABLE visits_e (ts timestamptz, shop int) SERVER lake;
+	INSERT INTO visits_e TABLE visits_h; SELECT bifang.flush('visits_e'); ANALYZE visits_e});
+both('CREATE VIEW seen_@ WITH (security_barrier) AS SELECT DISTINCT ts, shop FROM visits_@');
+agrees("SELECT count(*) FROM seen_@ $_", "a condition from above a barrier: $_") for q{WHERE ts::date = '2026-01-02'}, q{WHERE ts::date = '2026-01-03'}, q{};
+
 my $joined = 'SELECT region, count(*), sum(n) FROM @ JOIN shops USING (shop) GROUP BY 1';
 is(third($joined), 6, 'a join with a heap table');
 sql(q{UPDATE shops SET region = 'r9' WHERE shop = 4});

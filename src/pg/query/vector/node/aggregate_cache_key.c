@@ -97,6 +97,9 @@ common_of(const BifangCachedScan *source, const char *shared, StringInfo text)
 	const ForeignScan *plan = (const ForeignScan *) source->ps->plan;
 	Common c = {0};
 
+	/* A condition from above a view removes some rows, and the key would not say which. */
+	if (list_difference(plan->fdw_exprs, plan->scan.plan.qual) != NIL)
+		return c;
 	resetStringInfo(text);
 	bifang_foreach (Node, qual, plan->scan.plan.qual)
 	{
