@@ -9,6 +9,7 @@
 #include "pg/expr/nodes.h"
 #include "pg/server/built_in.h"
 #include "pg/server/lists.h"
+#include "pg/server/version.h"
 
 static bool
 may_change_settings(Oid function, void *context)
@@ -111,11 +112,24 @@ bifang_is_fixed(Node *node)
 		   !contain_volatile_functions(node) && !type_is_rowtype(exprType(node));
 }
 
-bool
-bifang_has_fixed_set_key(const Query *q)
+static bool
+has_member_of(Node *node, void *list)
 {
-	bifang_foreach_node (SortGroupClause, key, q->groupingSets != NIL ? q->groupClause : NIL)
-		if (!contain_vars_of_level(get_sortgroupclause_expr(key, q->targetList), 0))
+	return node != NULL &&
+		   (list_member(list, node) || expression_tree_walker(node, has_member_of, list));
+}
+
+bool
+bifang_has_fragile_set_key(const Query *q)
+{
+	List **separate = bifang_group_expressions(q);
+	List *keys;
+
+	if (q->groupingSets == NIL)
+		return false;
+	keys = separate != NULL ? *separate : get_sortgrouplist_exprs(q->groupClause, q->targetList);
+	bifang_foreach (Node, key, keys)
+		if (!contain_vars_of_level(key, 0) || expression_tree_walker(key, has_member_of, keys))
 			return true;
 	return false;
 }

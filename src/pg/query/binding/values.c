@@ -330,7 +330,7 @@ replace_in_query(Query *q, const Place *at)
 					.in_or = at->in_or, .inlined_depth = at->inlined_depth};
 	List *targets = q->targetList;
 
-	if (bifang_has_fixed_set_key(q))
+	if (bifang_has_fragile_set_key(q))
 		return (Node *) q;
 	if (at->pass->binding != NULL && within.inlined_depth < INLINED_DEPTH_MAX)
 		within.inlined_depth += inline_functions_in_from(q);

@@ -68,6 +68,7 @@ like_the_heap($_) for
 	q{SELECT count(*) FROM @ WHERE k >= 0 OR id = current_setting('app.none')::int},
 	'SELECT count(DISTINCT k + drawn()) > 1000 FROM @',
 	q{SELECT count(DISTINCT set_config('app.tz', k::text, true) || current_setting('app.tz')), min(current_setting('app.tz') || k) FROM @},
+	'SELECT k / length(zone()), count(*) FROM @ GROUP BY ROLLUP (k / 10, k) HAVING k IS NULL ORDER BY 1, 2',
 	q{SELECT coalesce(zone(), 'all'), count(*) FROM @ GROUP BY ROLLUP (zone()) ORDER BY 1},
 	'SELECT CASE WHEN count(*) > 0 THEN k / length(zone()) END, count(*) FROM @ GROUP BY ROLLUP (k / length(zone())) ORDER BY 1',
 	'WITH r AS (SELECT random() AS x) SELECT bool_and(id * (SELECT x FROM r) = id * x) FROM @, r',
