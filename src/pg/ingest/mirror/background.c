@@ -29,6 +29,7 @@ struct BifangFollower
 	BifangSetPosition stored; /* the position that the last round has stored */
 	int failures;
 	TimestampTz began;
+	TimestampTz due; /* of the next round */
 	const ErrorData *error;
 };
 
@@ -135,6 +136,7 @@ pause_for(BifangFollower *f, int ms)
 		if (is_wanted_elsewhere(f))
 		{
 			let_go(f, false);
+			f->due = 0;
 			bifang_mirror_pause(LOOK_MS);
 			return;
 		}
@@ -176,12 +178,22 @@ bifang_follower_new(Oid schema, BifangTransactionFn transaction, bool (*start_co
 	return f;
 }
 
+/* A step is short also between retries, because DROP DATABASE waits only five seconds for the
+ * process. */
 bool
 bifang_follower_step(BifangFollower *f)
 {
 	if (!f->has_stream && !is_wanted_elsewhere(f))
 		f->has_stream = bifang_set_claim(f->schema, BIFANG_SET_STREAM);
-	pause_for(f, f->has_stream ? do_round(f) : LOOK_MS);
+	if (f->has_stream && GetCurrentTimestamp() >= f->due)
+	{
+		const int ms = do_round(f);
+
+		f->due = TimestampTzPlusMilliseconds(GetCurrentTimestamp(), ms);
+	}
+	pause_for(f, f->has_stream ? (int) Min(ROUND_MS, TimestampDifferenceMilliseconds(
+														 GetCurrentTimestamp(), f->due))
+							   : LOOK_MS);
 	return !f->has_ended;
 }
 

@@ -165,8 +165,19 @@ sub synchronous_standbys
 	return all_follow('and go on without it');
 }
 
+# The follower in a copy of the database fails, and its fifth pause is longer than DROP DATABASE waits.
+sub dropped_copy
+{
+	my $from = -s $lake->logfile;
+
+	$lake->safe_psql('template1', 'CREATE DATABASE trial TEMPLATE postgres');
+	$lake->safe_psql('trial', 'SELECT FROM bifang.lag');
+	$lake->wait_for_log(qr/(?:ERROR:[^\n]*belong[ ]to[ ]another[ ]database.*?){5}/sx, $from);
+	return is((outcome($lake, 'DROP DATABASE trial'))[2], q{}, 'a follower that fails does not hold up DROP DATABASE');
+}
+
 start('local');
-$_->() for \&swapped_files, \&switched_filter, \&repacked, \&large_records, \&stopped_single;
+$_->() for \&dropped_copy, \&swapped_files, \&switched_filter, \&repacked, \&large_records, \&stopped_single;
 $lake->stop;
 start('remote', wal_sender_timeout => '3s');
 $_->() for \&long_round, \&synchronous_standbys;
