@@ -103,10 +103,13 @@ bifang_consumer_get(Oid relid, int64 table_id, const char *name, Snapshot snap)
 						 "bifang.create_consumer() creates one.")));
 	if (!has_privs_of_role(GetUserId(), get_role_oid(c->owner, true)) &&
 		!bifang_owns_relation(relid, GetUserId()))
-		ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
-						errmsg("must be owner of consumer \"%s\"", name),
-						errdetail("It belongs to role \"%s\".", c->owner),
-						errhint("Create a consumer with another name.")));
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
+			 errmsg("must be owner of consumer \"%s\"", name),
+			 errdetail("It belongs to role \"%s\".", c->owner),
+			 errhint(
+				 "Create a consumer with another name, or read this one as the table's owner.")));
 	return c;
 }
 

@@ -90,6 +90,20 @@ bifang_ddl_has_begun(void)
 	return transaction.at_end.func != NULL;
 }
 
+/* No dependency ties a feed's statement to the table that it fills. */
+static void
+warn_of_lost_feeds(Oid relid)
+{
+	bifang_foreach (const BifangFeedStatement, s, bifang_feed_statements_into(relid))
+		ereport(
+			WARNING,
+			(errmsg("the feed of \"%s\" is dropped with table \"%s\"", get_rel_name(s->topic),
+					get_rel_name(relid)),
+			 errdetail("Its statement was: %s", s->sql),
+			 errhint(
+				 "If the table comes back without its feed, call bifang.create_feed() again.")));
+}
+
 void
 bifang_ddl_follow_object(ObjectAccessType access, Oid class, Oid object, int column, void *arg)
 {
@@ -107,6 +121,7 @@ bifang_ddl_follow_object(ObjectAccessType access, Oid class, Oid object, int col
 		bifang_follow_drop(object, transaction.is_drop_table);
 		(void) bifang_restoring_end(object);
 		bifang_engine_changes_forget(object);
+		warn_of_lost_feeds(object);
 		(void) bifang_feed_statements_forget(object);
 	}
 }

@@ -62,15 +62,15 @@ follow_rewind(Oid relid, const BifangFeedState *state, const BifangFeedMark *fro
 				&(BifangBadRecords){state->table_id, state->topic, p, to->offsets[p], DT_NOEND});
 		}
 	if (again > 0)
-		ereport(
-			NOTICE,
-			(errmsg("%lld offsets of topic \"%s\" are read again", (long long) again, state->topic),
-			 bifang_fed_table_has_key(relid)
-				 ? 0
-				 : errhint(
-					   "If they were ingested before, delete their rows from ONLY \"%s\", or the "
-					   "table has them twice.",
-					   get_rel_name(relid))));
+		ereport(NOTICE, (errmsg("%lld offsets of topic \"%s\" are read again", (long long) again,
+								state->topic),
+						 bifang_fed_table_has_key(relid)
+							 ? 0
+							 : errhint("If they were ingested before, the table gets them twice. "
+									   "To avoid that, call "
+									   "bifang.seek_feed() and then delete their rows from ONLY "
+									   "\"%s\", both in one transaction.",
+									   get_rel_name(relid))));
 }
 
 static BifangOptions *

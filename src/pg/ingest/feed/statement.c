@@ -26,6 +26,7 @@
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/spi.h"
+#include "pg/server/sql.h"
 #include "pg/server/version.h"
 
 PG_FUNCTION_INFO_V1(bifang_create_feed);
@@ -260,6 +261,23 @@ check_target(Oid relid)
 	bifang_check_is_oldest(relid, "Insert into that foreign table.");
 }
 
+/* The rows may be those of the topic, as after the restore of one table. */
+static void
+warn_of_rows(const BifangFeedStatement *s)
+{
+	BifangOptions target;
+
+	bifang_options_get(s->target, &target);
+	if (target.primary_key == NULL &&
+		bifang_spi(psprintf("SELECT FROM ONLY %s LIMIT 1", bifang_qualified_name(s->target))).n > 0)
+		ereport(
+			WARNING,
+			(errmsg("\"%s\" has rows, and its new feed begins at the topic's oldest record",
+					get_rel_name(s->target)),
+			 errhint("If those rows came from the topic, the table gets them twice. To avoid that, "
+					 "call bifang.seek_feed() in the transaction of bifang.create_feed().")));
+}
+
 /* A table that has ingested the topic before goes on at its offsets. */
 static void
 store_first_offsets(const BifangFeedStatement *s, const BifangOptions *topic, int64 table_id)
@@ -271,7 +289,10 @@ store_first_offsets(const BifangFeedStatement *s, const BifangOptions *topic, in
 	(void) bifang_feed_mark(topic, snap, &mark);
 	UnregisterSnapshot(snap);
 	if (mark.n == 0)
+	{
+		warn_of_rows(s);
 		bifang_kind_of(topic)->feed->seek(topic, &(BifangFeedSeek){.partition = -1}, &mark);
+	}
 	state.offsets = bifang_feed_mark_text(&mark);
 	state.held = NIL;
 	bifang_feed_store(s->target, &state);

@@ -42,6 +42,14 @@ ingest('old', '{"id": 1}');
 sql('ALTER FOREIGN TABLE old_topic NO INHERIT old, OPTIONS (DROP feeds_parent)');
 is(feed('old', 'INSERT INTO old SELECT -id FROM old_topic') . ingest('old', '{"id": 2}') . rows('old'), '1(-2)(1)', 'a feed that inherited goes on at its offsets');
 
+topic('back', 1, 'id int');
+sql('CREATE TABLE back (id int) USING bifang');
+my $fill = q{SELECT bifang.create_feed('back_topic', 'INSERT INTO back TABLE back_topic')};
+is(($node->psql('postgres', $fill))[2], q{}, 'a feed of an empty table has no warning');
+like(($node->psql('postgres', 'DROP FOREIGN TABLE back'))[2], qr/WARNING:[ ]+the[ ]feed.*INSERT[ ]INTO[ ]back/sx, 'a drop of the table tells of its feed');
+like(($node->psql('postgres', "CREATE FOREIGN TABLE back (id int) SERVER lake; INSERT INTO back VALUES (1); $fill"))[2], qr/WARNING:.*has[ ]rows.*seek_feed/sx, 'a new feed tells that rows can come twice');
+sql('DROP FOREIGN TABLE back_topic');
+
 # ---- records on which the statement fails
 
 topic('d', 2, 'id int');
