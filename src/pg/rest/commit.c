@@ -20,6 +20,7 @@
 #include "pg/rest/history.h"
 #include "pg/rest/rebase.h"
 #include "pg/rest/statements.h"
+#include "pg/server/attempt.h"
 #include "pg/server/backup.h"
 #include "pg/server/files.h"
 #include "pg/server/lists.h"
@@ -127,13 +128,36 @@ store_for_writing(const BifangRestTable *t)
 	return ice.location.store;
 }
 
+/* New writers would queue behind this request for as long as an idle transaction lasts. */
+static void
+lock_rows(void *table_id)
+{
+	const int64 id = *(const int64 *) table_id;
+
+	if (bifang_lock_rows(id, BIFANG_ROWS_MOVE, false))
+		return;
+	bifang_outlast_rows_holders(id, BIFANG_ROWS_MOVE);
+	(void) bifang_lock_rows(id, BIFANG_ROWS_MOVE, true);
+}
+
 /* The trigger lets pending deletes follow their rows, and for that waits for open transactions. It
  * would do so with the catalog's row locked, which no flush could pass. */
 static void
 wait_for_deleters(const BifangLakeTable *row, BfIceSince since)
 {
-	if (!since.whole || (since.effects & ~(uint32) BF_ICE_APPENDS) != 0)
-		(void) bifang_lock_rows(row->id, BIFANG_ROWS_MOVE, true);
+	const bool appends = since.whole && (since.effects & ~(uint32) BF_ICE_APPENDS) == 0;
+	ErrorData *error = appends ? NULL : bifang_attempt(lock_rows, &(int64){row->id});
+
+	if (error != NULL && error->sqlerrcode == ERRCODE_LOCK_NOT_AVAILABLE)
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_LOCK_NOT_AVAILABLE),
+			 errmsg(
+				 "a transaction in PostgreSQL that has changed rows of table %s.%s is still open",
+				 row->ns, row->name),
+			 errhint("Try again when that transaction has ended.")));
+	if (error != NULL)
+		ReThrowError(error);
 }
 
 /* Points the table with the id $1 at the metadata file $2. */

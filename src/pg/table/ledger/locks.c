@@ -11,6 +11,7 @@
 #include "catalog/pg_database.h"
 #include "miscadmin.h"
 #include "utils/syscache.h"
+#include "storage/lmgr.h"
 #include "storage/lock.h"
 #include "storage/proc.h"
 
@@ -295,6 +296,12 @@ bool
 bifang_rows_are_locked(int64 table_id, BifangRowsLock mode)
 {
 	return holds(pair_tag(0, table_id, rows_locks[mode].kind), rows_locks[mode].mode);
+}
+
+void
+bifang_outlast_rows_holders(int64 table_id, BifangRowsLock mode)
+{
+	WaitForLockers(pair_tag(0, table_id, rows_locks[mode].kind), rows_locks[mode].mode, false);
 }
 
 uint64 *

@@ -84,6 +84,9 @@ extern bool bifang_lock_rows(int64 table_id, BifangRowsLock mode, bool wait);
 extern void bifang_unlock_rows(int64 table_id, BifangRowsLock mode);
 /* The other transactions whose locks conflict with the mode, as numbers above 0; palloc'd. */
 extern uint64 *bifang_rows_holders(int64 table_id, BifangRowsLock mode, int *n);
+/* Waits until those transactions have ended. It does not queue for the lock, so it holds up no
+ * other. */
+extern void bifang_outlast_rows_holders(int64 table_id, BifangRowsLock mode);
 /* A lane of changes (0xBF11; catalog/changes/changes.h). False: somebody else has it. */
 extern bool bifang_claim_lane(int64 table_id, int64 lane);
 extern void bifang_release_lane(int64 table_id, int64 lane);

@@ -3,7 +3,9 @@ use strict;
 use warnings;
 use PostgreSQL::Test::Utils;
 use Test::More;
+use JSON::PP;
 use Lake;
+use Peer qw(open_session said);
 use RestProgram;
 
 need_rest_program();
@@ -102,6 +104,17 @@ for my $change ('UPDATE %s SET id = 9 WHERE id = 3', q{SELECT bifang.flush('%s')
 	sql($change);
 	is(commit(request_for($seen, $first, 'main', operation => 'delete', 'added-delete-files' => '1'), '/statements'), 400, "a conflict over a row is final: $change");
 }
+
+($first, $seen) = new_table();
+my ($idle, $engine) = map { open_session($node) } 1, 2;
+my $deletion = encode_json(request_for($seen, $first, 'main', operation => 'delete'));
+said($idle, "BEGIN; DELETE FROM $table WHERE id = 1");
+$engine->query_until(qr/begun/x, qq{\\echo begun\nSELECT status FROM bifang.rest_request('lake', 'updateTable', '{"namespace": ["public"], "table": "$table", "waitMs": 600000}', '$deletion');\n});
+$node->poll_query_until('postgres', 'SELECT count(*) > 0 FROM pg_locks WHERE NOT granted') or die "the commit does not wait\n";
+is((outcome($node, "SET lock_timeout = '1s'; DELETE FROM $table WHERE id = 2"))[2], q{}, 'a commit that waits for an open transaction holds up no other');
+said($idle, 'ROLLBACK');
+is(said($engine, 'SELECT') . ': ' . rows(), '200: 1', 'and succeeds after it');
+$_->quit for $idle, $engine;
 
 $rest->stop;
 done_testing();
