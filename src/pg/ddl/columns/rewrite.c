@@ -339,6 +339,8 @@ bifang_rewrite_end(BifangRewrite *r, const List *generated)
 	bifang_flush_own_rows(r->relid);
 	(void) bifang_amend(r->relid, &(BifangAmendment){.write = write_note});
 	CommandCounterIncrement();
-	ereport(NOTICE, (errmsg("rows of \"%s\" are written again", get_rel_name(r->relid))));
+	ereport(NOTICE,
+			(errmsg("rows of \"%s\" are written again", get_rel_name(r->relid)),
+			 errdetail("Incremental reads and streams of other engines get every row again.")));
 	warn_of_consumers(r->relid);
 }
