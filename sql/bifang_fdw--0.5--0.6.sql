@@ -5,6 +5,8 @@
 \echo Use "ALTER EXTENSION bifang_fdw UPDATE" to load this file. \quit
 
 SET LOCAL search_path = pg_catalog, pg_temp;
+-- Background jobs lock the extension's tables in another order. They then notice a deadlock first, and try again.
+SET LOCAL deadlock_timeout = '10s';
 
 -- Is the update safe? -----------------------------------------------------------------------------
 
@@ -106,7 +108,7 @@ GRANT EXECUTE ON FUNCTION bifang.lease_rows() TO pg_read_all_stats;
 
 CREATE VIEW bifang.leases WITH (security_barrier) AS SELECT * FROM bifang.lease_rows();
 COMMENT ON VIEW bifang.leases IS 'Whether this server owns its warehouses.';
-COMMENT ON COLUMN bifang.leases.warehouse IS 'The warehouse. A copy has a second row for the files that it writes itself.';
+COMMENT ON COLUMN bifang.leases.warehouse IS 'The warehouse.';
 COMMENT ON COLUMN bifang.leases.state IS 'One of held, waiting (after a promotion), copy, lost and standby.';
 COMMENT ON COLUMN bifang.leases.since IS 'When the state began.';
 COMMENT ON COLUMN bifang.leases.term IS 'How often the lease has been taken over.';
@@ -380,6 +382,7 @@ CREATE TABLE bifang.former_name (
 	dependents oid[],
 	grants text,
 	primary_key text,
+	declarations text NOT NULL,
 	PRIMARY KEY (catalog_name, namespace, table_name, foreign_table)
 ) USING heap;
 COMMENT ON TABLE bifang.former_name IS 'The foreign tables of lake tables that an engine has renamed or dropped, until another lake table takes the name.';

@@ -147,7 +147,7 @@ GRANT EXECUTE ON FUNCTION bifang.lease_rows() TO pg_read_all_stats;
 
 CREATE VIEW bifang.leases WITH (security_barrier) AS SELECT * FROM bifang.lease_rows();
 COMMENT ON VIEW bifang.leases IS 'Whether this server owns its warehouses.';
-COMMENT ON COLUMN bifang.leases.warehouse IS 'The warehouse. A copy has a second row for the files that it writes itself.';
+COMMENT ON COLUMN bifang.leases.warehouse IS 'The warehouse.';
 COMMENT ON COLUMN bifang.leases.state IS 'One of held, waiting (after a promotion), copy, lost and standby.';
 COMMENT ON COLUMN bifang.leases.since IS 'When the state began.';
 COMMENT ON COLUMN bifang.leases.term IS 'How often the lease has been taken over.';
@@ -1816,6 +1816,7 @@ CREATE TABLE bifang.former_name (
 	dependents oid[],
 	grants text,
 	primary_key text,
+	declarations text NOT NULL,
 	PRIMARY KEY (catalog_name, namespace, table_name, foreign_table)
 ) USING heap;
 COMMENT ON TABLE bifang.former_name IS 'The foreign tables of lake tables that an engine has renamed or dropped, until another lake table takes the name.';

@@ -24,16 +24,6 @@
 #include "pg/server/sql.h"
 #include "pg/server/version.h"
 
-static bool
-is_transient(int sqlstate)
-{
-	const int category = ERRCODE_TO_CATEGORY(sqlstate);
-
-	return sqlstate == ERRCODE_LOCK_NOT_AVAILABLE || sqlstate == ERRCODE_IO_ERROR ||
-		   category == ERRCODE_TRANSACTION_ROLLBACK || category == ERRCODE_CONNECTION_EXCEPTION ||
-		   category == ERRCODE_INSUFFICIENT_RESOURCES;
-}
-
 bool
 bifang_rest_try(BifangRest *r, void (*work)(void *arg), void *arg)
 {
@@ -41,7 +31,7 @@ bifang_rest_try(BifangRest *r, void (*work)(void *arg), void *arg)
 
 	if (error == NULL)
 		return true;
-	if (is_transient(error->sqlerrcode))
+	if (bifang_error_may_pass(error))
 		ReThrowError(error);
 	/* A refusal has set the answer. */
 	r->status = 0;

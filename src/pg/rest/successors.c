@@ -27,11 +27,12 @@ typedef struct Former
 {
 	Oid relid;
 	BifangName sql_name;
-	BifangName bound_to;	/* the lake table's next name */
-	const char *fields;		/* the lake table's columns; see fields_text() */
-	const char *dependents; /* as from bifang_dependents_of() */
-	const char *grants;		/* NULL unless the current role made the row */
-	const char *key;		/* the result of declared_key() */
+	BifangName bound_to;	  /* the lake table's next name */
+	const char *fields;		  /* the lake table's columns; see fields_text() */
+	const char *dependents;	  /* as from bifang_dependents_of() */
+	const char *grants;		  /* NULL unless the current role made the row */
+	const char *key;		  /* the result of declared_key() */
+	const char *declarations; /* as from bifang_declarations_of() */
 } Former;
 
 /* Returns a text that is equal for schemas whose columns have the same ids, names and types. */
@@ -61,7 +62,7 @@ static const char forget_lapsed_sql[] =
 /* Inserts the row whose columns are the elements of the JSON array $1. */
 static const char insert_sql[] =
 	"INSERT INTO bifang.former_name SELECT v->>0, v->>1, v->>2, (v->>3)::bigint, (v->>4)::oid, "
-	"(v->>5)::oid, v->>6, v->>7, v->>8, v->>9, v->>10, (v->>11)::oid[], v->>12, v->>13 "
+	"(v->>5)::oid, v->>6, v->>7, v->>8, v->>9, v->>10, (v->>11)::oid[], v->>12, v->>13, v->>14 "
 	"FROM CAST($1 AS json) v";
 
 static void
@@ -80,7 +81,8 @@ insert_former(const BifangLakeTable *row, const Former *f)
 							f->fields,
 							f->dependents,
 							f->grants,
-							f->key};
+							f->key,
+							f->declarations};
 	StringInfoData json;
 
 	initStringInfo(&json);
@@ -100,7 +102,7 @@ insert_former(const BifangLakeTable *row, const Former *f)
 static const char take_sql[] =
 	"DELETE FROM bifang.former_name WHERE catalog_name = $1 AND namespace = $2 AND table_name = $3 "
 	"RETURNING foreign_table, sql_schema, sql_name, next_namespace, next_name, fields, "
-	"dependents, CASE WHEN role = $4::oid THEN grants END, primary_key";
+	"dependents, CASE WHEN role = $4::oid THEN grants END, primary_key, declarations";
 
 static List *
 take_formers(const BifangRest *r, BifangName name)
@@ -119,7 +121,8 @@ take_formers(const BifangRest *r, BifangName name)
 					  .fields = bifang_spi_text(&rows, i, 6),
 					  .dependents = bifang_spi_text(&rows, i, 7),
 					  .grants = bifang_spi_text(&rows, i, 8),
-					  .key = bifang_spi_text(&rows, i, 9)};
+					  .key = bifang_spi_text(&rows, i, 9),
+					  .declarations = bifang_spi_text(&rows, i, 10)};
 		formers = lappend(formers, f);
 	}
 	return formers;
@@ -164,7 +167,8 @@ bifang_rest_leave_name(BifangRest *r, const BifangRestTable *t, BifangName to)
 						  .fields = fits ? fields_text(schema->fields, schema->n_fields) : "",
 						  .dependents = bifang_dependents_of(relid),
 						  .grants = bifang_owns_lake_table(relid) ? bifang_grants_of(relid) : NULL,
-						  .key = declared_key(relid, t->table.ice)};
+						  .key = declared_key(relid, t->table.ice),
+						  .declarations = bifang_declarations_of(relid)};
 
 		insert_former(&t->table.row, &f);
 		if (fits)
@@ -248,8 +252,9 @@ static const char contained_sql[] = "SELECT 1 WHERE $1::oid[] <@ $2::oid[]";
 
 /*
  * Does a foreign table that has followed its lake table's rename still stand for the old name? One
- * that was renamed too goes back only for the sake of its views, or of what it declares. A parent
- * table keeps the rows of its partition, unless the engine swaps them for others.
+ * that was renamed too goes back only for the sake of its views, or of what it declares, and only
+ * if it has got nothing under its new name. A parent table keeps the rows of its partition, unless
+ * the engine swaps them for others.
  */
 static bool
 means_old_name(const Former *f, bool is_swap)
@@ -260,7 +265,8 @@ means_old_name(const Former *f, bool is_swap)
 		return false;
 	if (bifang_relation_named(f->sql_name) == f->relid)
 		return true;
-	if (bifang_relation_named(f->bound_to) != f->relid)
+	if (bifang_relation_named(f->bound_to) != f->relid ||
+		strcmp(bifang_declarations_of(f->relid), f->declarations) != 0)
 		return false;
 	dependents = bifang_dependents_of(f->relid);
 	if (dependents != NULL)

@@ -44,3 +44,14 @@ bifang_drop_data_error(BfError *unused)
 	FlushErrorState();
 	return BF_ERR_VALUE;
 }
+
+bool
+bifang_error_may_pass(const ErrorData *error)
+{
+	const int code = error->sqlerrcode;
+	const int category = ERRCODE_TO_CATEGORY(code);
+
+	return category == ERRCODE_CONNECTION_EXCEPTION || category == ERRCODE_TRANSACTION_ROLLBACK ||
+		   category == ERRCODE_INSUFFICIENT_RESOURCES || code == ERRCODE_LOCK_NOT_AVAILABLE ||
+		   (category == ERRCODE_SYSTEM_ERROR && code != ERRCODE_UNDEFINED_FILE);
+}

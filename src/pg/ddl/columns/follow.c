@@ -181,7 +181,9 @@ pair_column(Following *f, Form_pg_attribute att)
 	}
 	else
 	{
-		c.field = field_at(f->after, bf_schema_find_name(f->after, bifang_to_utf8(name)));
+		c.field = field_at(f->after, f->before == NULL
+										 ? bifang_column_field(f->after, att)
+										 : bf_schema_find_name(f->after, bifang_to_utf8(name)));
 		c.is_key = key != NULL && bifang_has_text(bifang_spelled_names(key), name);
 		if (f->before != NULL && (c.field == NULL || field_with_id(f->before, c.field->id) != NULL))
 			return;
@@ -243,8 +245,18 @@ run_step(void *arg)
 
 #define STEP_HINT "Make the same change in PostgreSQL, in the parent table or without the view."
 
-/* Runs a step. If a view, a parent or the like forbids it, the table gets a warning and the result
- * is false. */
+/* True if a view, a parent or the like has forbidden a change. */
+static bool
+is_forbidden(const ErrorData *error)
+{
+	return error->sqlerrcode == ERRCODE_FEATURE_NOT_SUPPORTED ||
+		   error->sqlerrcode == ERRCODE_WRONG_OBJECT_TYPE ||
+		   error->sqlerrcode == ERRCODE_INVALID_TABLE_DEFINITION ||
+		   error->sqlerrcode == ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST;
+}
+
+/* Runs a step. If it is forbidden, or fails for a new lake table, the table gets a warning and the
+ * result is false. */
 static bool
 try_step(Following *f, void (*run)(Following *f))
 {
@@ -253,10 +265,7 @@ try_step(Following *f, void (*run)(Following *f))
 
 	if (error == NULL)
 		return true;
-	if (error->sqlerrcode != ERRCODE_FEATURE_NOT_SUPPORTED &&
-		error->sqlerrcode != ERRCODE_WRONG_OBJECT_TYPE &&
-		error->sqlerrcode != ERRCODE_INVALID_TABLE_DEFINITION &&
-		error->sqlerrcode != ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST)
+	if (f->before == NULL ? bifang_error_may_pass(error) : !is_forbidden(error))
 		ReThrowError(error);
 	message = psprintf("table \"%s\" has not followed a change of its lake table's columns: %s",
 					   get_rel_name(f->relid), error->message);

@@ -185,6 +185,42 @@ follow_members(Oid typid, const BfField *old, const BfField *field, bool adds)
 
 /* Columns -------------------------------------------------------------------------------------- */
 
+/* The subcommands that remove the identity, the default and the checks of column $2 of table $1. */
+static const char declarations_sql[] =
+	"SELECT format('ALTER %I DROP %s', attname, CASE attidentity WHEN '' THEN 'DEFAULT' ELSE "
+	"'IDENTITY' END) "
+	"FROM pg_attribute WHERE (attrelid, attnum) = ($1::oid, $2::int2) AND attgenerated = '' UNION "
+	"ALL "
+	"SELECT format('DROP CONSTRAINT %I', conname) FROM pg_constraint "
+	"WHERE conrelid = $1::oid AND contype = 'c' AND $2::int2 = ANY (conkey)";
+
+static void
+alter_type(void *pairing)
+{
+	const Pairing *p = pairing;
+
+	bifang_alter_locally(
+		p->att->attrelid,
+		psprintf("ALTER %s TYPE %s",
+				 quote_identifier(get_attname(p->att->attrelid, p->att->attnum, false)),
+				 bifang_imported_type(p->field)));
+}
+
+/* The column of a new lake table gives up the declarations that were written for another type. */
+static void
+replace_type(Pairing *p)
+{
+	const char *args[] = {psprintf("%u", p->att->attrelid), psprintf("%d", p->att->attnum)};
+	BifangSpiRows drops;
+
+	if (bifang_attempt(alter_type, p) == NULL)
+		return;
+	drops = bifang_spi_internal(declarations_sql, lengthof(args), args);
+	for (uint64 i = 0; i < drops.n; i++)
+		bifang_alter_locally(p->att->attrelid, bifang_spi_text(&drops, i, 1));
+	alter_type(p);
+}
+
 void
 bifang_follow_type(Form_pg_attribute att, const BfField *old, const BfField *field,
 				   bool adds_members)
@@ -203,8 +239,11 @@ bifang_follow_type(Form_pg_attribute att, const BfField *old, const BfField *fie
 			return;
 		bifang_alter_locally(att->attrelid, psprintf("ALTER %s OPTIONS (DROP lake_type)", column));
 	}
-	if (!suits(field, att->atttypid, att->atttypmod) ||
-		(adds_members && !bifang_shows_all_members(field, att)))
-		bifang_alter_locally(att->attrelid,
-							 psprintf("ALTER %s TYPE %s", column, bifang_imported_type(field)));
+	if (suits(field, att->atttypid, att->atttypmod) &&
+		(!adds_members || bifang_shows_all_members(field, att)))
+		return;
+	if (old == NULL)
+		replace_type(&(Pairing){field, att});
+	else
+		alter_type(&(Pairing){field, att});
 }

@@ -65,16 +65,6 @@ find_rules(Check *c, const BifangLakeTable *row, const BfSchema *schema, const L
 
 /* Steps ---------------------------------------------------------------------------------------- */
 
-static bool
-is_transient(int code)
-{
-	const int category = ERRCODE_TO_CATEGORY(code);
-
-	return category == ERRCODE_CONNECTION_EXCEPTION || category == ERRCODE_TRANSACTION_ROLLBACK ||
-		   category == ERRCODE_INSUFFICIENT_RESOURCES || code == ERRCODE_LOCK_NOT_AVAILABLE ||
-		   (category == ERRCODE_SYSTEM_ERROR && code != ERRCODE_UNDEFINED_FILE);
-}
-
 /* A constraint's code can raise any error, and a row that cannot be read meets no constraint. */
 static bool
 passes(Check *c, Oid relid, void (*step)(void *check))
@@ -83,7 +73,7 @@ passes(Check *c, Oid relid, void (*step)(void *check))
 
 	c->found.relid = relid;
 	error = bifang_attempt(step, c);
-	if (error != NULL && is_transient(error->sqlerrcode))
+	if (error != NULL && bifang_error_may_pass(error))
 		ReThrowError(error);
 	if (error != NULL)
 		c->found.message = error->message;
@@ -188,7 +178,7 @@ readable_lake(const BfIceTable *table)
 	Opening o = {table};
 	ErrorData *error = bifang_attempt(open_lake, &o);
 
-	if (error != NULL && is_transient(error->sqlerrcode))
+	if (error != NULL && bifang_error_may_pass(error))
 		ReThrowError(error);
 	return o.lake;
 }

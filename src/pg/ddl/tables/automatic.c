@@ -74,6 +74,21 @@ bifang_dependents_of(Oid relid)
 	return ask_about(relid, dependents_sql);
 }
 
+static const char declarations_sql[] = "SELECT coalesce(string_agg(d, ' ' ORDER BY d), '') FROM ("
+									   "SELECT option_name || '=' || option_value FROM "
+									   "pg_foreign_table, pg_options_to_table(ftoptions) "
+									   "WHERE ftrelid = $1::oid AND option_name <> ALL "
+									   "('{namespace,table,managed,automatic}') UNION ALL "
+									   "SELECT objid::text FROM pg_depend WHERE (refclassid, "
+									   "refobjid) = ('pg_class'::regclass, $1::oid) "
+									   "AND deptype = 'a') declared (d)";
+
+const char *
+bifang_declarations_of(Oid relid)
+{
+	return ask_about(relid, declarations_sql);
+}
+
 /* Has rows if the table has anything that IMPORT FOREIGN SCHEMA would not declare again. */
 static const char additions_sql[] =
 	"SELECT 1 FROM pg_class WHERE oid = $1::oid AND (relhastriggers OR relchecks > 0) UNION ALL "
@@ -105,9 +120,11 @@ bifang_automatic_discard(Oid relid)
 
 /* TRIGGER is left out, because it would let a role run code as the other table's owner. */
 static const char grants_sql[] =
-	"SELECT coalesce(json_agg(a), '[]') FROM pg_class c, "
-	"aclexplode(coalesce(relacl, acldefault('r', relowner))) a WHERE c.oid = $1::oid AND "
-	"privilege_type IN ('SELECT', 'INSERT', 'UPDATE', 'DELETE', 'TRUNCATE')";
+	"SELECT coalesce(json_agg(a), '[]') FROM (SELECT NULL AS attname, e.* FROM pg_class c, "
+	"aclexplode(coalesce(relacl, acldefault('r', relowner))) e WHERE c.oid = $1::oid UNION ALL "
+	"SELECT attname, e.* FROM pg_attribute, aclexplode(attacl) e WHERE attrelid = $1::oid AND NOT "
+	"attisdropped) a "
+	"WHERE privilege_type IN ('SELECT', 'INSERT', 'UPDATE', 'DELETE', 'TRUNCATE')";
 
 const char *
 bifang_grants_of(Oid relid)
@@ -115,13 +132,18 @@ bifang_grants_of(Oid relid)
 	return ask_about(relid, grants_sql);
 }
 
-/* The GRANT statements that give the privileges $2 on the table $1 to the roles that still exist.
- */
+/* The GRANT statements that give the privileges $2 on the table $1 to the roles that still exist,
+ * and on the columns that it has. */
 static const char grant_statements_sql[] =
-	"SELECT format('GRANT %s ON %s TO %s%s', string_agg(privilege_type, ', '), $1, "
-	"coalesce(quote_ident(rolname), 'PUBLIC'), CASE WHEN is_grantable THEN ' WITH GRANT OPTION' "
-	"END) FROM json_to_recordset($2::json) a (grantee oid, privilege_type text, is_grantable bool) "
-	"LEFT JOIN pg_roles r ON r.oid = grantee WHERE grantee = 0 OR rolname <> current_user "
+	"SELECT format('GRANT %s ON %s TO %s%s', string_agg(concat(privilege_type, ' (' || "
+	"quote_ident(attname) || ')'), ', '), "
+	"$1, coalesce(quote_ident(rolname), 'PUBLIC'), CASE WHEN is_grantable THEN ' WITH GRANT "
+	"OPTION' END) "
+	"FROM json_to_recordset($2::json) a (attname name, grantee oid, privilege_type text, "
+	"is_grantable bool) "
+	"LEFT JOIN pg_roles r ON r.oid = grantee WHERE (grantee = 0 OR rolname <> current_user) AND "
+	"(attname IS NULL OR attname IN (SELECT attname FROM pg_attribute WHERE attrelid = "
+	"$1::regclass)) "
 	"GROUP BY rolname, is_grantable";
 
 void

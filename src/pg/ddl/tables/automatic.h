@@ -28,6 +28,9 @@ extern void bifang_stop_managing(Oid relid);
  * array. Returns NULL if there are none.
  */
 extern const char *bifang_dependents_of(Oid relid);
+/* Returns a text that changes with the table's options, constraints, triggers and defaults, but not
+ * with its name. */
+extern const char *bifang_declarations_of(Oid relid);
 /*
  * Locks an automatic table, and returns true if nothing depends on it and nobody has given it a
  * trigger, a constraint, a default, an option or column privileges. Returns false for any other
@@ -37,7 +40,8 @@ extern bool bifang_automatic_is_unused(Oid relid);
 /* Drops such a foreign table, and keeps its lake table. It checks no privilege. */
 extern void bifang_automatic_discard(Oid relid);
 
-/* Returns the privileges on a table's rows, including the owner's, as a text that can be stored. */
+/* Returns the privileges on a table's rows and columns, including the owner's, as a text that can
+ * be stored. */
 extern const char *bifang_grants_of(Oid relid);
 /* Grants these privileges on another table, if the current user owns it. */
 extern void bifang_grants_give(Oid relid, const char *grants);

@@ -56,6 +56,7 @@
 #include "pg/ddl/tables/restored_tables.h"
 #include "pg/maintain/lag.h"
 #include "pg/outside/attach.h"
+#include "pg/scan/read/import.h"
 #include "pg/server/attempt.h"
 #include "pg/server/columns.h"
 #include "pg/server/encoding.h"
@@ -466,6 +467,20 @@ bifang_bind_by_names(Oid relid, const BifangLakeTable *row)
 	CommandCounterIncrement();
 }
 
+/* Also finds a field whose name IMPORT has to change, such as xmin. */
+static int32
+field_by_name(const BfSchema *schema, Form_pg_attribute att)
+{
+	int32 f = bifang_column_field(schema, att);
+
+	for (int32 i = 0; f < 0 && !att->attisdropped && i < schema->n_fields; i++)
+		if (strcmp(schema->fields[i].name, NameStr(att->attname)) != 0 &&
+			strcmp(bifang_import_field_name(schema, &schema->fields[i], NIL),
+				   NameStr(att->attname)) == 0)
+			f = i;
+	return f;
+}
+
 void
 bifang_bind_by_names_that_exist(Oid relid, const BfSchema *schema)
 {
@@ -476,7 +491,7 @@ bifang_bind_by_names_that_exist(Oid relid, const BfSchema *schema)
 	change_field_ids(relid, NULL, NULL);
 	for (int i = 0; i < desc->natts; i++)
 	{
-		const int32 f = bifang_column_field(schema, TupleDescAttr(desc, i));
+		const int32 f = field_by_name(schema, TupleDescAttr(desc, i));
 
 		if (f >= 0)
 			bifang_add_column_option(relid, (AttrNumber) (i + 1), "field_id",

@@ -264,6 +264,41 @@ move('m.tmp', 'm.imported');
 drop('m.backup');
 unlike(tables('m'), qr/tmp|backup/x, 'a swap below an imported table leaves no other table');
 
+sub swap
+{
+	my ($name, $columns, $row) = @_;
+
+	create('m.tmp', $columns);
+	fill('m.tmp', $row);
+	move($name, 'm.backup');
+	move('m.tmp', $name);
+	return drop('m.backup');
+}
+
+sql(q{SET ROLE engine; CREATE FOREIGN TABLE m.declared (id text CHECK (id ~ 'a'), v bool DEFAULT false) SERVER lake OPTIONS (managed 'true')});
+swap('m.declared', 'id v z', '1, 2, 3');
+is(($node->psql('postgres', 'TABLE m.declared'))[1], '1|2|3', 'a column of another type gives up its check and its default');
+
+create('m.box', 'id xmin');
+sql('CREATE VIEW on_box AS TABLE m.box');
+swap('m.box', 'id xmin z', '1, 2, 3');
+is(($node->psql('postgres', 'TABLE on_box; TABLE m.box'))[1], "1|2\n1|2|3", 'a column that could not have its name follows a swap');
+
+create('m.events', 'id');
+move('m.events', 'm.events_old');
+sql('ALTER TABLE m.events_old ADD CHECK (id < 0)');
+create('m.tmp', 'id');
+move('m.tmp', 'm.events');
+is(sql(q{SELECT conrelid::regclass FROM pg_constraint WHERE conname ~ '^events'}), 'm.events_old', 'what a table gets under its new name stays with it');
+
+create('m.granted', 'id v');
+sql('GRANT SELECT (id, v) ON m.granted TO guest');
+drop('m.granted');
+create('m.granted', 'id');
+is(sql(q{SELECT has_column_privilege('guest', 'm.granted', 'id', 'SELECT')}), 't', 'the grants on columns outlast a drop and create');
+sql('DROP VIEW on_box; DROP FOREIGN TABLE m.declared, m.box, m.events, m.events_old, m.granted');
+sweep();
+
 # The backup's name is too long for SQL.
 my $long = 'm.' . 'y' x 55;
 create($long, 'id');
