@@ -53,7 +53,7 @@ class Clone(Node):
     def check_harmless(self, primary):
         shop.compare(self, "at the end")
         check("the clone's migration", self.sql("SELECT note, count(*) FROM migrated GROUP BY 1"), [("new", 100)])
-        check("the clone holds only the lease of its own files", self.sql("SELECT state FROM bifang.leases ORDER BY 1"), [("copy",), ("held",)])
+        check("the clone's lease", self.sql("SELECT state FROM bifang.leases"), [("copy",)])
         self.sql("DROP SCHEMA app_lake CASCADE")
         for _ in range(2):
             self.sql("SELECT bifang.remove_garbage()")

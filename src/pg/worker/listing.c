@@ -42,7 +42,6 @@ typedef struct Listing
 {
 	HTAB *tables;	 /* BfListedTable by the table's number */
 	uint64 database; /* a hash of what all definitions depend on */
-	List *catalogs;	 /* the names of those whose leases were seen to */
 	List *waiting;	 /* the warehouses whose lease is undecided, so that their jobs would fail */
 	Oid relid;		 /* at hand */
 } Listing;
@@ -124,33 +123,14 @@ add(const Listing *l, int64 table_id, Oid serverid, const char *ns, const char *
 	return t;
 }
 
-/* Sees to the lease of a table's warehouse, which it lacks if its tables are older than the worker.
- */
-static bool
-note_lease(void *arg, const BifangLakeTable *row)
-{
-	Listing *l = arg;
-	String *catalog = makeString(pstrdup(row->catalog));
-	BifangOptions o;
-
-	if (list_member(l->catalogs, catalog))
-		return true;
-	l->catalogs = lappend(l->catalogs, catalog);
-	o.serverid = bifang_catalog_server(row->catalog);
-	if (!OidIsValid(o.serverid))
-		return true;
-	bifang_server_options_get(o.serverid, &o);
-	if (!bifang_lease_exists(o.warehouse) && bifang_catalog_is_adopted())
-		bifang_lease_begin(o.warehouse);
-	if (bifang_lease_has_state(o.warehouse, BF_LEASE_WAITING))
-		l->waiting = lappend(l->waiting, makeString(pstrdup(o.warehouse)));
-	return true;
-}
-
 static void
 note_leases(void *listing)
 {
-	bifang_catalog_visit_tables(note_lease, listing);
+	Listing *l = listing;
+
+	bifang_foreach (char, warehouse, bifang_leases_begin_missing())
+		if (bifang_lease_has_state(warehouse, BF_LEASE_WAITING))
+			l->waiting = lappend(l->waiting, makeString(warehouse));
 	if (bifang_leases_to_keep() != NIL)
 		bifang_changed_notify(BIFANG_CHANGED_LEASES);
 }

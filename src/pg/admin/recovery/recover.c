@@ -74,6 +74,7 @@ typedef struct Recovery
 	bool force;
 	const char *chosen; /* name of a metadata file, of any table; "" = none */
 	List *live;			/* Live *, of any table */
+	List *copiers;		/* char *: the writer_of() each copy's directory */
 } Recovery;
 
 /* A table that is being put together. */
@@ -683,9 +684,16 @@ typedef enum Turn
 {
 	OWN_TABLES,
 	TABLES_OF_OTHERS,
+	TABLES_OF_COPIERS, /* such as a table that a migration has created in a clone for staging */
 	DROPPED_TABLES,
 	COPIES_OF_OTHERS
 } Turn;
+
+static char *
+writer_of(const BifangMark *m)
+{
+	return psprintf("%s %s %s", m->origin, m->catalog_id, m->identity);
+}
 
 static Turn
 turn_of(const Recovery *r, const BifangMark *m, const char *dir)
@@ -694,7 +702,9 @@ turn_of(const Recovery *r, const BifangMark *m, const char *dir)
 		return COPIES_OF_OTHERS;
 	if (bifang_witness_says_dropped(r->store, dir))
 		return DROPPED_TABLES;
-	return bifang_owner_was_here(m, dir) ? OWN_TABLES : TABLES_OF_OTHERS;
+	if (bifang_owner_was_here(m, dir))
+		return OWN_TABLES;
+	return bifang_has_text(r->copiers, writer_of(m)) ? TABLES_OF_COPIERS : TABLES_OF_OTHERS;
 }
 
 /* Recovers what this database had as a copy of the table when it dropped the extension. The commits
@@ -711,6 +721,8 @@ recover_copies(Recovery *r, const char *table_dir, const BifangMark *of_table)
 
 		if (bifang_mark_read(r->store, dir, &m) != BIFANG_MARK_READ || !is_left(&m, dir))
 			continue;
+		if (!bifang_has_text(r->copiers, writer_of(&m)))
+			r->copiers = lappend(r->copiers, writer_of(&m));
 		if (bifang_mark_has_left(&m) && bifang_owner_was_here(&m, dir))
 			recover_table(r, dir, &m);
 		else if (is_left(of_table, table_dir))
@@ -774,10 +786,8 @@ bifang_recover(PG_FUNCTION_ARGS)
 	bifang_recovery_begin();
 	collect_all_live(&r);
 	recover_guests(&r);
-	recover_in(&r, r.o.warehouse, 1, OWN_TABLES);
-	recover_in(&r, r.o.warehouse, 1, TABLES_OF_OTHERS);
-	recover_in(&r, r.o.warehouse, 1, DROPPED_TABLES);
-	recover_in(&r, r.o.warehouse, 1, COPIES_OF_OTHERS);
+	for (Turn turn = OWN_TABLES; turn <= COPIES_OF_OTHERS; turn++)
+		recover_in(&r, r.o.warehouse, 1, turn);
 	bifang_recovery_end();
 	return (Datum) 0;
 }

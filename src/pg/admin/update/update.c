@@ -24,6 +24,8 @@
 #include "pg/server/changed.h"
 #include "pg/server/lists.h"
 #include "pg/server/spi.h"
+#include "pg/table/ledger/locks.h"
+#include "pg/table/owner/lease.h"
 
 PG_FUNCTION_INFO_V1(bifang_check_update);
 PG_FUNCTION_INFO_V1(bifang_mend_update);
@@ -94,7 +96,13 @@ bifang_end_update(PG_FUNCTION_ARGS)
 	if (bf_release_of_version(text_to_cstring(PG_GETARG_TEXT_PP(0))) == BIFANG_RELEASE_0_5)
 		bifang_mirrors_update(is_before_0_4);
 	if (bf_release_of_version(text_to_cstring(PG_GETARG_TEXT_PP(0))) == BIFANG_RELEASE_0_6)
+	{
 		bifang_old_tables_keep_rules(BIFANG_RELEASE_0_4);
+		/* A standby inherits only a lease that it knows, and the worker would begin it seconds
+		 * later. */
+		if (bifang_maintenance_runs())
+			(void) bifang_leases_begin_missing();
+	}
 	bifang_dumpers_extend(true);
 	end_pauses();
 	/* This resets the cached plans of all sessions, which lack the new version's functions. */

@@ -11,14 +11,18 @@
 #include "utils/timestamp.h"
 
 #include "base/names.h"
+#include "iceberg/spec/location.h"
+#include "pg/catalog/identity.h"
 #include "pg/catalog/log/ledgers.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/show.h"
 #include "pg/catalog/store/access.h"
+#include "pg/catalog/tables/walls.h"
 #include "pg/server/changed.h"
 #include "pg/server/lists.h"
 #include "pg/server/remove.h"
 #include "pg/server/settings.h"
+#include "pg/server/storage/listing.h"
 #include "pg/table/owner/internal.h"
 
 PG_FUNCTION_INFO_V1(bifang_show_leases);
@@ -200,36 +204,110 @@ bifang_lease_begin(const char *warehouse)
 	bifang_changed_note(BIFANG_CHANGED_LEASES);
 }
 
+static bool
+note_catalog(void *arg, const BifangLakeTable *row)
+{
+	List **catalogs = arg;
+
+	*catalogs = list_append_unique(*catalogs, makeString(pstrdup(row->catalog)));
+	return true;
+}
+
+List *
+bifang_leases_begin_missing(void)
+{
+	List *catalogs = NIL, *warehouses = NIL;
+
+	bifang_catalog_visit_tables(note_catalog, &catalogs);
+	bifang_foreach (String, catalog, catalogs)
+	{
+		BifangOptions o = {.serverid = bifang_catalog_server(strVal(catalog))};
+
+		if (!OidIsValid(o.serverid))
+			continue;
+		bifang_server_options_get(o.serverid, &o);
+		if (!bifang_lease_exists(o.warehouse) && bifang_catalog_is_adopted())
+			bifang_lease_begin(o.warehouse);
+		warehouses = lappend(warehouses, pstrdup(o.warehouse));
+	}
+	return warehouses;
+}
+
 /* The view ------------------------------------------------------------------------------------- */
 
-static const char *
-shown_state(const BifangLease *l)
+/* A warehouse shows the state of its lease that comes last here. */
+static const struct
 {
-	if (RecoveryInProgress())
-		return "standby";
-	switch (state_of(l))
+	BfLeaseState state;
+	const char *name;
+} shown_states[] = {{BF_LEASE_HELD, "held"},
+					{BF_LEASE_WAITING, "waiting"},
+					{BF_LEASE_COPY, "copy"},
+					{BF_LEASE_LOST, "lost"}};
+
+typedef struct Shown
+{
+	const BifangLease *lease;
+	int rank; /* in shown_states */
+} Shown;
+
+static int
+rank_of(BfLeaseState state)
+{
+	int rank = 0;
+
+	while (shown_states[rank].state != state)
+		rank++;
+	return rank;
+}
+
+/* A copy of a database holds the only lease that it knows, so its tables must tell what it is. */
+static bool
+note_copied_table(void *shown, const BifangLakeTable *row)
+{
+	Shown *s = shown;
+	const char *dir = bifang_table_directory(row->metadata_location);
+
+	if (bf_location_original_length(dir) > 0 && covers(s->lease, dir))
+		s->rank = rank_of(BF_LEASE_COPY);
+	return s->rank == 0;
+}
+
+/* A server that has written as a copy has a second lease of the warehouse. */
+static Shown
+worst_lease(const List *rows, const char *warehouse)
+{
+	Shown worst = {NULL, -1};
+
+	bifang_foreach (const BifangLease, l, rows)
 	{
-		case BF_LEASE_HELD: return "held";
-		case BF_LEASE_WAITING: return "waiting";
-		case BF_LEASE_LOST: return "lost";
-		case BF_LEASE_COPY: break;
+		const int rank = rank_of(state_of(l));
+
+		if (OidIsValid(l->serverid) && strcmp(l->warehouse, warehouse) == 0 &&
+			(worst.lease == NULL || rank > worst.rank ||
+			 (rank == worst.rank && l->known.term > worst.lease->known.term)))
+			worst = (Shown){l, rank};
 	}
-	return "copy";
+	return worst;
 }
 
 Datum
 bifang_show_leases(PG_FUNCTION_ARGS)
 {
 	BifangShow r = bifang_show_begin(fcinfo);
+	const List *rows = bifang_lease_rows();
 
-	bifang_foreach (const BifangLease, l, bifang_lease_rows())
+	bifang_foreach (const BifangLease, l, rows)
 	{
 		const char *error = l->error != NULL && superuser() ? l->error : "<insufficient privilege>";
+		Shown s = worst_lease(rows, l->warehouse);
 
-		if (!OidIsValid(l->serverid))
+		if (s.lease != l)
 			continue;
+		if (s.rank == 0)
+			bifang_catalog_visit_tables(note_copied_table, &s);
 		bifang_show_text(&r, l->warehouse);
-		bifang_show_text(&r, shown_state(l));
+		bifang_show_text(&r, RecoveryInProgress() ? "standby" : shown_states[s.rank].name);
 		bifang_show(&r, TimestampTzGetDatum(l->since));
 		bifang_show_count(&r, l->known.term);
 		bifang_show_or_null(&r, CStringGetTextDatum(error), l->error == NULL);

@@ -52,6 +52,9 @@ extern bool bifang_lease_is_known(const char *name);
 /* Begins a lease of the warehouse under this server's name, unless there is one or the warehouse is
  * embedded. */
 extern void bifang_lease_begin(const char *warehouse);
+/* Begins the leases that warehouses lack because their tables are older than release 0.6. Returns
+ * the warehouses (char *) of all tables. */
+extern List *bifang_leases_begin_missing(void);
 /* Returns a directory name that is unique to the owner in an ownership marker. */
 extern char *bifang_lease_id(const BfOwnerMarker *m);
 

@@ -100,7 +100,7 @@ $backup->start;
 ok(comes_to($backup, 'copy'), 'a backup that starts while the owner is silent is a copy');
 $backup->stop;
 $clones_standby->promote;
-ok(comes_to($clones_standby, 'held'), q{a clone's standby inherits the clone's own lease});
+ok($clones_standby->poll_query_until('postgres', q{SELECT max(term) > 0 FROM bifang.lease}), q{a clone's standby inherits the clone's own lease});
 is_deeply([ glob "$lease/term-*" ], [], q{... but no copy takes the silent owner's});
 write_rows($clones_standby, 1010);
 is_whole($clones_standby, '... and it has its rows');
