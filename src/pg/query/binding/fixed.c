@@ -112,24 +112,17 @@ bifang_is_fixed(Node *node)
 		   !contain_volatile_functions(node) && !type_is_rowtype(exprType(node));
 }
 
-static bool
-has_member_of(Node *node, void *list)
-{
-	return node != NULL &&
-		   (list_member(list, node) || expression_tree_walker(node, has_member_of, list));
-}
-
 bool
-bifang_has_fragile_set_key(const Query *q)
+bifang_has_computed_set_key(const Query *q)
 {
 	List **separate = bifang_group_expressions(q);
-	List *keys;
 
 	if (q->groupingSets == NIL)
 		return false;
-	keys = separate != NULL ? *separate : get_sortgrouplist_exprs(q->groupClause, q->targetList);
-	bifang_foreach (Node, key, keys)
-		if (!contain_vars_of_level(key, 0) || expression_tree_walker(key, has_member_of, keys))
+	bifang_foreach (Node, key,
+					separate != NULL ? *separate
+									 : get_sortgrouplist_exprs(q->groupClause, q->targetList))
+		if (!IsA(key, Var) || ((Var *) key)->varlevelsup > 0)
 			return true;
 	return false;
 }

@@ -50,11 +50,8 @@ extern bool bifang_subquery_stands_alone(Node *subquery);
 extern bool bifang_is_expression(const Node *node);
 /* True for an expression without columns and volatile functions, whose value a Const can hold. */
 extern bool bifang_is_fixed(Node *node);
-/*
- * True if constants could confuse a key of grouping sets, which is NULL in subtotals, with an
- * expression of the result. Such a key has no column, or contains another key.
- */
-extern bool bifang_has_fragile_set_key(const Query *q);
+/* True if a key of grouping sets is not a column of the query. */
+extern bool bifang_has_computed_set_key(const Query *q);
 
 /* ---- lists.c ---- */
 

@@ -321,6 +321,25 @@ returns_nothing(const Query *q, const Pass *pass)
 	return q->limitCount != NULL && bifang_row_count(q->limitCount) == 0;
 }
 
+/*
+ * The planner finds the keys of grouping sets in the results by their equality, and makes them NULL
+ * in subtotals. Constants would change what is equal, so only the query's sources get them.
+ */
+static void
+replace_below_grouping(Query *q, Place *within)
+{
+	List **separate = bifang_group_expressions(q);
+	List *keys = separate != NULL ? *separate : NIL;
+
+	if (separate != NULL)
+		*separate = NIL;
+	q->jointree = (FromExpr *) replace((Node *) q->jointree, within);
+	q->cteList = (List *) replace((Node *) q->cteList, within);
+	q->rtable = range_table_mutator(q->rtable, replace, within, QTW_DONT_COPY_QUERY);
+	if (separate != NULL)
+		*bifang_group_expressions(q) = keys;
+}
+
 static Node *
 replace_in_query(Query *q, const Place *at)
 {
@@ -330,11 +349,14 @@ replace_in_query(Query *q, const Place *at)
 					.in_or = at->in_or, .inlined_depth = at->inlined_depth};
 	List *targets = q->targetList;
 
-	if (bifang_has_fragile_set_key(q))
-		return (Node *) q;
 	if (at->pass->binding != NULL && within.inlined_depth < INLINED_DEPTH_MAX)
 		within.inlined_depth += inline_functions_in_from(q);
 	bifang_drop_unused_results(q);
+	if (bifang_has_computed_set_key(q))
+	{
+		replace_below_grouping(q, &within);
+		return (Node *) q;
+	}
 	q->targetList = NIL;
 	(void) query_tree_mutator(q, replace, &within, QTW_DONT_COPY_QUERY);
 	within.is_output = !at->in_from && (q->commandType != CMD_SELECT || q->rtable == NIL);

@@ -40,6 +40,7 @@ for my $case (
 	[ 'SELECT (ts AT TIME ZONE tz)::date, count(*) FROM @, (SELECT zone() AS tz) p GROUP BY 1 ORDER BY 1', 'Tokyo' ],
 	[ 'SELECT local_day(ts), count(*) FROM @ GROUP BY 1 ORDER BY 1', 'Tokyo' ],
 	[ 'SELECT * FROM days_@() ORDER BY 1', 'Tokyo' ],
+	[ 'SELECT day + 1, count(*) FROM (SELECT local_day(ts) AS day FROM @) s GROUP BY ROLLUP (day + 1) ORDER BY 1', 'Tokyo' ],
 	[ 'SELECT id / (SELECT max(id) / 8 FROM @), count(*) FROM @ GROUP BY 1 ORDER BY 1', '/ 2500' ],
 	[ 'WITH b AS (SELECT min(id), max(id) FROM @) SELECT width_bucket(id, (SELECT min FROM b), (SELECT max FROM b), 4), count(*) FROM @ GROUP BY 1 ORDER BY 1', q{'20000'} ])
 {
@@ -69,6 +70,7 @@ like_the_heap($_) for
 	'SELECT count(DISTINCT k + drawn()) > 1000 FROM @',
 	q{SELECT count(DISTINCT set_config('app.tz', k::text, true) || current_setting('app.tz')), min(current_setting('app.tz') || k) FROM @},
 	'SELECT k / length(zone()), count(*) FROM @ GROUP BY ROLLUP (k / 10, k) HAVING k IS NULL ORDER BY 1, 2',
+	'SELECT k / 10, coalesce(k / length(zone()), -1), count(*) FROM @ GROUP BY ROLLUP (k / 10, k / length(zone())) ORDER BY 1, 2',
 	q{SELECT coalesce(zone(), 'all'), count(*) FROM @ GROUP BY ROLLUP (zone()) ORDER BY 1},
 	'SELECT CASE WHEN count(*) > 0 THEN k / length(zone()) END, count(*) FROM @ GROUP BY ROLLUP (k / length(zone())) ORDER BY 1',
 	'WITH r AS (SELECT random() AS x) SELECT bool_and(id * (SELECT x FROM r) = id * x) FROM @, r',
