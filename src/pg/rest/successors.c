@@ -11,6 +11,7 @@
 
 #include "pg/catalog/key/key.h"
 #include "pg/catalog/rows/release.h"
+#include "pg/catalog/work/warnings.h"
 #include "pg/convert/typemap.h"
 #include "pg/ddl/columns/follow.h"
 #include "pg/ddl/tables/key_name.h"
@@ -21,6 +22,7 @@
 #include "pg/rest/sql_objects.h"
 #include "pg/server/encoding.h"
 #include "pg/server/lists.h"
+#include "pg/server/sql.h"
 
 /* A row of bifang.former_name: a foreign table as it was when its lake table lost a name. */
 typedef struct Former
@@ -63,7 +65,7 @@ static const char forget_lapsed_sql[] =
 static const char insert_sql[] =
 	"INSERT INTO bifang.former_name SELECT v->>0, v->>1, v->>2, (v->>3)::bigint, (v->>4)::oid, "
 	"(v->>5)::oid, v->>6, v->>7, v->>8, v->>9, v->>10, (v->>11)::oid[], v->>12, v->>13, v->>14 "
-	"FROM CAST($1 AS json) v";
+	"FROM CAST($1 AS json) v ON CONFLICT DO NOTHING";
 
 static void
 insert_former(const BifangLakeTable *row, const Former *f)
@@ -128,6 +130,15 @@ take_formers(const BifangRest *r, BifangName name)
 	return formers;
 }
 
+static const Former *
+former_of(const List *formers, Oid relid)
+{
+	bifang_foreach (const Former, f, formers)
+		if (f->relid == relid)
+			return f;
+	return NULL;
+}
+
 /* Returns the key that an automatic table takes from the identifier fields, or NULL. */
 static const char *
 engine_key(Oid relid, const BfIceTable *t)
@@ -151,24 +162,28 @@ void
 bifang_rest_leave_name(BifangRest *r, const BifangRestTable *t, BifangName to)
 {
 	const BfSchema *schema = t->table.ice != NULL ? t->table.ice->schema : NULL;
+	const BifangName name = {t->table.row.ns, t->table.row.name};
+	const List *replaced;
 
 	if (!bifang_release_is_reached(BIFANG_RELEASE_0_6))
 		return;
 	(void) bifang_rest_sql(forget_lapsed_sql, NULL);
-	(void) take_formers(r, (BifangName){t->table.row.ns, t->table.row.name});
+	replaced = take_formers(r, name);
 	bifang_foreach_oid (relid, t->foreign_tables)
 	{
 		/* An automatic table hides no column on purpose, so the next successor completes it. */
 		const bool fits = schema != NULL && (!bifang_is_automatic(relid) ||
 											 bifang_hidden_column(relid, schema) == NULL);
-		const Former f = {.relid = relid,
-						  .sql_name = bifang_name_of_relation(relid),
-						  .bound_to = to,
-						  .fields = fits ? fields_text(schema->fields, schema->n_fields) : "",
-						  .dependents = bifang_dependents_of(relid),
-						  .grants = bifang_owns_lake_table(relid) ? bifang_grants_of(relid) : NULL,
-						  .key = declared_key(relid, t->table.ice),
-						  .declarations = bifang_declarations_of(relid)};
+		const bool is_backup = bifang_name_equal(to, name) && former_of(replaced, relid) != NULL;
+		const Former f = {
+			.relid = relid,
+			.sql_name = bifang_name_of_relation(relid),
+			.bound_to = to,
+			.fields = fits ? fields_text(schema->fields, schema->n_fields) : "",
+			.dependents = bifang_dependents_of(relid),
+			.grants = !is_backup && bifang_owns_lake_table(relid) ? bifang_grants_of(relid) : NULL,
+			.key = is_backup ? NULL : declared_key(relid, t->table.ice),
+			.declarations = bifang_declarations_of(relid)};
 
 		insert_former(&t->table.row, &f);
 		if (fits)
@@ -250,11 +265,36 @@ may_rebind(BifangRest *r, const Former *f)
 /* Has rows if all OIDs of the array $1 are in the array $2. */
 static const char contained_sql[] = "SELECT 1 WHERE $1::oid[] <@ $2::oid[]";
 
+/* True if a table was renamed, and has then been altered or has got other privileges. It passes
+ * nothing on. */
+static bool
+has_moved_on(const Former *f)
+{
+	return bifang_relation_named(f->bound_to) == f->relid &&
+		   bifang_relation_named(f->sql_name) != f->relid &&
+		   strcmp(bifang_declarations_of(f->relid), f->declarations) != 0;
+}
+
+#define MOVED_ON_HINT "If the views should read the new table, create them again."
+
+static void
+warn_of_views(BifangRest *r, const Former *f)
+{
+	BifangLakeTable old;
+
+	if (f->dependents != NULL && bifang_dependents_of(f->relid) != NULL &&
+		bifang_rest_find(r, f->bound_to, &old))
+		bifang_warning_store(old.id,
+							 psprintf("the views of table %s do not return to its former name "
+									  "\"%s\", because the table was altered after its rename",
+									  bifang_qualified_name(f->relid), f->sql_name.name),
+							 MOVED_ON_HINT);
+}
+
 /*
  * Does a foreign table that has followed its lake table's rename still stand for the old name? One
- * that was renamed too goes back only for the sake of its views, or of what it declares, and only
- * if it has got nothing under its new name. A parent table keeps the rows of its partition, unless
- * the engine swaps them for others.
+ * that was renamed too goes back only for the sake of its views, or of what it declares. A parent
+ * table keeps the rows of its partition, unless the engine swaps them for others.
  */
 static bool
 means_old_name(const Former *f, bool is_swap)
@@ -265,8 +305,7 @@ means_old_name(const Former *f, bool is_swap)
 		return false;
 	if (bifang_relation_named(f->sql_name) == f->relid)
 		return true;
-	if (bifang_relation_named(f->bound_to) != f->relid ||
-		strcmp(bifang_declarations_of(f->relid), f->declarations) != 0)
+	if (bifang_relation_named(f->bound_to) != f->relid)
 		return false;
 	dependents = bifang_dependents_of(f->relid);
 	if (dependents != NULL)
@@ -305,15 +344,6 @@ managed_among(const List *relids)
 	return InvalidOid;
 }
 
-static const Former *
-former_of(const List *formers, Oid relid)
-{
-	bifang_foreach (const Former, f, formers)
-		if (f->relid == relid)
-			return f;
-	return NULL;
-}
-
 /*
  * Returns the renamed lake table's managed table if that gets the new name, or else InvalidOid. An
  * automatic table gives way to the tables that have waited for the name.
@@ -348,17 +378,46 @@ inherit(BifangRest *r, const BifangTable *successor, Oid relid, const Former *f)
 	bifang_rest_check_all_rows(r, successor, list_make1_oid(relid));
 }
 
+/*
+ * Gives a table that a swap has replaced a row under its present name. Its drop then leaves no
+ * privileges and no key for the next table that is set aside under that name, which would undo a
+ * REVOKE.
+ */
+static void
+mark_backup(BifangRest *r, BifangName name)
+{
+	BifangLakeTable row;
+	const Oid relid = bifang_rest_find(r, name, &row) ? bifang_managing_table(&row) : InvalidOid;
+
+	if (OidIsValid(relid))
+		insert_former(&row, &(Former){.relid = relid,
+									  .sql_name = name,
+									  .bound_to = name,
+									  .fields = "",
+									  .declarations = ""});
+}
+
+/* Stores the declarations $2 of the table $1, which a rename has just given the name $3.$4. */
+static const char renew_sql[] =
+	"UPDATE bifang.former_name SET declarations = $2 WHERE foreign_table = $1::oid AND "
+	"(next_namespace, next_name) = ($3, $4)";
+
 void
 bifang_rest_take_name(BifangRest *r, BifangName name, const BifangRestTable *renamed)
 {
 	const List *brought = renamed != NULL ? renamed->foreign_tables : NIL;
 	Oid managed = managed_among(brought);
-	const List *formers, *waiting;
+	List *formers = NIL;
+	const List *waiting;
 	const BifangRestTable *t;
 
 	if (!bifang_release_is_reached(BIFANG_RELEASE_0_6))
 		return;
-	formers = take_formers(r, name);
+	bifang_foreach (Former, f, take_formers(r, name))
+		if (!bifang_name_equal(f->bound_to, name) && has_moved_on(f))
+			warn_of_views(r, f);
+		else
+			formers = lappend(formers, f);
 	bifang_foreach (const Former, f, formers)
 		if (!bifang_name_equal(f->bound_to, name) && may_rebind(r, f) &&
 			means_old_name(f, renamed != NULL))
@@ -377,4 +436,12 @@ bifang_rest_take_name(BifangRest *r, BifangName name, const BifangRestTable *ren
 	bifang_foreach (const Former, f, OidIsValid(managed) ? formers : NIL)
 		if (renamed != NULL || bifang_name_equal(f->bound_to, name))
 			inherit(r, &t->table, managed, f);
+	if (renamed == NULL)
+		return;
+	bifang_foreach (const Former, f, formers)
+		if (!bifang_name_equal(f->bound_to, name))
+			mark_backup(r, f->bound_to);
+	if (OidIsValid(managed))
+		(void) bifang_rest_sql(renew_sql, psprintf("%u", managed), bifang_declarations_of(managed),
+							   name.ns, name.name, NULL);
 }

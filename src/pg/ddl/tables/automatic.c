@@ -86,7 +86,7 @@ static const char declarations_sql[] = "SELECT coalesce(string_agg(d, ' ' ORDER 
 const char *
 bifang_declarations_of(Oid relid)
 {
-	return ask_about(relid, declarations_sql);
+	return psprintf("%s %s", ask_about(relid, declarations_sql), bifang_grants_of(relid));
 }
 
 /* Has rows if the table has anything that IMPORT FOREIGN SCHEMA would not declare again. */

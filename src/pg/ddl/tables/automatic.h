@@ -28,8 +28,8 @@ extern void bifang_stop_managing(Oid relid);
  * array. Returns NULL if there are none.
  */
 extern const char *bifang_dependents_of(Oid relid);
-/* Returns a text that changes with the table's options, constraints, triggers and defaults, but not
- * with its name. */
+/* Returns a text that changes with the table's options, constraints, triggers, defaults and
+ * privileges, but not with its name. */
 extern const char *bifang_declarations_of(Oid relid);
 /*
  * Locks an automatic table, and returns true if nothing depends on it and nobody has given it a

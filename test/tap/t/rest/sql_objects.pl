@@ -279,6 +279,12 @@ sql(q{SET ROLE engine; CREATE FOREIGN TABLE m.declared (id text CHECK (id ~ 'a')
 swap('m.declared', 'id v z', '1, 2, 3');
 is(($node->psql('postgres', 'TABLE m.declared'))[1], '1|2|3', 'a column of another type gives up its check and its default');
 
+sql('GRANT SELECT ON m.declared TO guest');
+swap('m.declared', 'id', 1);
+sql('REVOKE SELECT ON m.declared FROM guest');
+swap('m.declared', 'id', 2);
+is(sql(q{SELECT has_table_privilege('guest', 'm.declared', 'SELECT')}), 'f', "the last run's backup does not undo a REVOKE");
+
 create('m.box', 'id xmin');
 sql('CREATE VIEW on_box AS TABLE m.box');
 swap('m.box', 'id xmin z', '1, 2, 3');
@@ -291,12 +297,21 @@ create('m.tmp', 'id');
 move('m.tmp', 'm.events');
 is(sql(q{SELECT conrelid::regclass FROM pg_constraint WHERE conname ~ '^events'}), 'm.events_old', 'what a table gets under its new name stays with it');
 
+create('m.opened', 'id');
+sql('CREATE VIEW on_opened AS TABLE m.opened');
+move('m.opened', 'm.opened_old');
+sql('GRANT SELECT ON m.opened_old TO guest');
+create('m.tmp', 'id');
+move('m.tmp', 'm.opened');
+is(sql(q{SELECT has_table_privilege('guest', 'm.opened', 'SELECT')}), 'f', 'and so does a grant');
+like(sql(q{SELECT warnings FROM bifang.lag WHERE table_name = 'opened_old'}), qr/views.*do[ ]not[ ]return/x, 'with a warning of its views');
+
 create('m.granted', 'id v');
 sql('GRANT SELECT (id, v) ON m.granted TO guest');
 drop('m.granted');
 create('m.granted', 'id');
 is(sql(q{SELECT has_column_privilege('guest', 'm.granted', 'id', 'SELECT')}), 't', 'the grants on columns outlast a drop and create');
-sql('DROP VIEW on_box; DROP FOREIGN TABLE m.declared, m.box, m.events, m.events_old, m.granted');
+sql('DROP VIEW on_box, on_opened; DROP FOREIGN TABLE m.declared, m.box, m.events, m.events_old, m.opened, m.opened_old, m.granted');
 sweep();
 
 # The backup's name is too long for SQL.
