@@ -185,7 +185,8 @@ bifang_table_claim_or_move(BifangTable *t)
 
 	bifang_table_leave_own_directory(t);
 	owner = decided_owner(t->ice, &t->row);
-	if ((owner == BIFANG_OWNER_COPY || owner == BIFANG_OWNER_FORMER ||
+	if ((owner == BIFANG_OWNER_COPY ||
+		 (owner == BIFANG_OWNER_FORMER && t->ice->location.original != NULL) ||
 		 (owner == BIFANG_OWNER_OTHER && bifang_is_guest(t->ice->location.store, &t->row))) &&
 		!bf_ice_is_local_copy(t->ice->metadata) &&
 		bifang_table_lies_around(t->ice, t->row.metadata_location) &&

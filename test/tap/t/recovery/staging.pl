@@ -43,6 +43,11 @@ like((outcome($node, q{CREATE TYPE mood AS ENUM ('a'); CREATE TABLE moods (m moo
 	CREATE TABLE moods0 PARTITION OF moods FOR VALUES WITH (MODULUS 2, REMAINDER 0) USING bifang}))[2], qr/WARNING:.*hash[ ]of[ ]an[ ]enum/x,
 	'a partition whose rows a restore would misplace has a warning');
 
+$node->command_ok([ qw(pg_dump -Fc -f), "$dir/dump", 'postgres' ], 'a dump of production');
+$node->command_ok([ qw(pg_restore --clean --if-exists -1 -d postgres), "$dir/dump" ], 'is restored over it');
+like((outcome($node, $write))[2], qr/ERROR:.*bifang[.]adopt/sx, 'and production does not become a copy');
+$node->safe_psql('postgres', 'SELECT bifang.adopt(); DELETE FROM t; INSERT INTO t (i) VALUES (1)');
+
 $node->backup('nightly');
 my $staging = clone('staging');
 migrate($staging, 'staging');
