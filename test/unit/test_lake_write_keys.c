@@ -78,7 +78,7 @@ expect_items(BfKeySort *sort, const BfPkItem *items, size_t n)
 TEST(write_key_sort_is_stable_and_repeatable)
 {
 	static const size_t sizes[] = {0, 1, 31, 33, 700, 20000};
-	static BfSpool spool;
+	BfSpool spool = {0};
 	MemoryFile file = {{create_file, write_file, read_file},
 					   bf_arena_alloc(test_arena(), FILE_BYTES)};
 
