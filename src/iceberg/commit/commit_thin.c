@@ -795,23 +795,30 @@ list_archived(const Thinning *t, BfIceThinning *out, BfError *err)
 	return BF_OK;
 }
 
+BfStatus
+bf_ice_sweep_old_metadata(const BfIceMetadata *m, void *root, BfError *err)
+{
+	json_t *properties = json_object_get(root, "properties");
+
+	if (bf_ice_property(m, BF_ICE_SWEEP_OLD_METADATA) != NULL ||
+		!bf_ice_property_bool(m, BF_ICE_DELETE_OLD_METADATA, false))
+		return BF_OK;
+	json_object_del(properties, BF_ICE_DELETE_OLD_METADATA);
+	return bfi_json_set(properties, BF_ICE_SWEEP_OLD_METADATA, json_string("true"), err);
+}
+
 /* Leaves old metadata files to garbage removal: other engines are no longer told to delete them,
  * and a busy table names few of them. */
 static BfStatus
 leave_old_metadata(const Thinning *t, BfError *err)
 {
 	const BfIceMetadata *m = t->metadata;
-	json_t *properties = json_object_get(t->commit.root, "properties");
 	json_t *log = json_object_get(t->commit.root, "metadata-log");
 
 	if (is_busy(t) && bf_ice_property(m, "write.metadata.previous-versions-max") == NULL)
 		while (json_array_size(log) >= LOGGED_METADATA_FILES)
 			json_array_remove(log, 0);
-	if (!t->job->sweeps_metadata || bf_ice_property(m, BF_ICE_SWEEP_OLD_METADATA) != NULL ||
-		!bf_ice_property_bool(m, BF_ICE_DELETE_OLD_METADATA, false))
-		return BF_OK;
-	json_object_del(properties, BF_ICE_DELETE_OLD_METADATA);
-	return bfi_json_set(properties, BF_ICE_SWEEP_OLD_METADATA, json_string("true"), err);
+	return t->job->sweeps_metadata ? bf_ice_sweep_old_metadata(m, t->commit.root, err) : BF_OK;
 }
 
 static BfStatus

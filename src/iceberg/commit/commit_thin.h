@@ -68,6 +68,10 @@
  * files that backups still need.
  */
 #define BF_ICE_SWEEP_OLD_METADATA "bifang.sweep-old-metadata"
+/* Makes that replacement in `root`, the json_t of `m` or of its successor, if `m` has the older
+ * property. */
+extern BfStatus
+bf_ice_sweep_old_metadata(const BfIceMetadata *m, void *root, BfError *err) BF_MUST_CHECK;
 
 /*
  * True if a manifest's name marks it as listing only files that garbage removal recognizes by their

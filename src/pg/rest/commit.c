@@ -9,12 +9,14 @@
 
 #include "miscadmin.h"
 
+#include "iceberg/commit/commit_thin.h"
 #include "iceberg/serve/bare_schema.h"
 #include "iceberg/serve/misfiled_deletes.h"
 #include "iceberg/serve/serve.h"
 #include "iceberg/serve/validate.h"
 #include "iceberg/table/table.h"
 #include "pg/catalog/cache.h"
+#include "pg/catalog/rows/release.h"
 #include "pg/catalog/store/access.h"
 #include "pg/ddl/tables/automatic.h"
 #include "pg/rest/history.h"
@@ -308,6 +310,11 @@ try_commit(BifangRest *r, Commit *c)
 	r->row_conflict_is_final = bifang_rest_is_of_statement(r) && adds_delete_files(c->on_main);
 	if (c->rebase != NULL)
 		c->metadata = updated.metadata = rebased(r, t, store, base, c);
+	/* PyIceberg would delete metadata files that backups need, if release 0.5 has made the table.
+	 */
+	if (bifang_release_is_reached(BIFANG_RELEASE_0_6) &&
+		bf_ice_property(base, BIFANG_ORIGIN_PROPERTY) != NULL)
+		BIFANG_CALL(bf_ice_sweep_old_metadata, updated.metadata, updated.metadata->json);
 	c->metadata_path = move_pointer(r, row, store, updated.metadata);
 	bifang_rest_unarchive(row->id, restored);
 	if (t->foreign_tables != NIL && is_written_here(t, base))

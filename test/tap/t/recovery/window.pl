@@ -26,10 +26,18 @@ sub flush_often
 	return;
 }
 
+sub make_older
+{
+	append_to_file(pointer() =~ s/[.]metadata/a.metadata/rx, slurp_file(pointer()) =~ s/bifang.sweep-old-metadata/write.metadata.delete-after-commit.enabled/rx);
+	return sql(q{UPDATE bifang.iceberg_tables SET metadata_location = replace(metadata_location, '.metadata', 'a.metadata') WHERE table_name = 't'});
+}
+
 unlike(slurp_file(pointer()), qr/delete-after-commit/x, 'a new table does not tell other engines to delete its old metadata');
-my $older = slurp_file(pointer()) =~ s/bifang.sweep-old-metadata/write.metadata.delete-after-commit.enabled/rx;
-append_to_file(pointer() =~ s/[.]metadata/a.metadata/rx, $older);
-sql(q{UPDATE bifang.iceberg_tables SET metadata_location = replace(metadata_location, '.metadata', 'a.metadata') WHERE table_name = 't'});
+make_older();
+like(sql(q{SELECT convert_from(answer, 'UTF8') FROM bifang.rest_request('lake', 'updateTable', '{"namespace": ["public"], "table": "t"}',
+	'{"requirements": [], "updates": [{"action": "set-properties", "updates": {"team": "a"}}]}')}), qr/\A(?!.*delete-after-commit).*"team"/sx,
+	"nor does the answer to an engine's commit to an older table");
+make_older();
 flush_often(120);
 unlike(slurp_file(pointer()), qr/delete-after-commit/x, 'nor does an older table after a flush');
 
