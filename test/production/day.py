@@ -174,7 +174,7 @@ class Company(Production):
         self.clone.stop()
 
     def restore(self, when):
-        """The application deletes by mistake, and production goes back to the time before that."""
+        """The application deletes by mistake, and production goes back to the time before that, on the node that has not taken the backup."""
         node, moment = self.primary, self.primary.value("SELECT now()")
         node.sql(f"DELETE FROM {shop.EVENTS}; DELETE FROM {shop.EVENTS}_twin")
         time.sleep(DURATION / 40)
@@ -183,10 +183,16 @@ class Company(Production):
         with self.spark_job.turn:
             self.standby.stop()
             node.stop()
-            node.run(re.sub("--target='.*?'", f"--target='{moment:%F %T.%f%z}'", node.example("restore.log")))
+            node = self.standby
+            self.primary, self.standby = node, self.primary
+            # Real machines would have the same port and paths.
+            address = f"-h 127.0.0.1 -p {node.port} -k {node.dir} -c hba_file={node.data}/pg_hba.conf -c ident_file={node.data}/pg_ident.conf"
+            node.run(re.sub("--target='.*?'", f"--target='{moment:%F %T.%f%z}'", node.example("restore.log").replace("-h db1.example", address)))
             wait_until("the recovery has ended", node.is_primary)
             node.start()
             node.await_leadership()
+            # The worker flushes while the operator reads the manual, and Spark will need those files.
+            wait_until("a flush has come before the adoption", lambda: node.sql("SELECT FROM bifang.tables WHERE table_name = 'purchases' AND metadata_location ~ '/_copies/'"))
             node.sql("SELECT bifang.adopt()")
         began = time.monotonic()
         shop.check_files(node, when)

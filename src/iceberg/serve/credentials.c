@@ -11,13 +11,15 @@
 #define CONFIG_BYTES_MAX ((size_t) 1 << 30)
 
 /* The files of a direct load stay in the private directory when a snapshot takes them in, and a
- * migrated table has its files anywhere. Nothing else of ours is Parquet. */
-static const char *const readable[] = {"data/*", "metadata/*", "*.parquet", NULL};
+ * migrated table has its files anywhere. Nothing else of ours is Parquet. The first pattern
+ * stands for data/ and metadata/, also those below _copies, which a restored server writes before
+ * its adoption. */
+static const char *const readable[] = {"*data/*", "*.parquet", NULL};
 static const char *const writable[] = {"data/*", "metadata/*", NULL};
 /* A commit is checked, so it must be the only way to change the metadata. */
 static const char *const never_put[] = {"metadata/*.metadata.json", NULL};
 /* Where release 0.4 kept our state. */
-static const char *const denied[] = {"metadata/" BF_ICE_PRIVATE_PREFIX "*", NULL};
+static const char *const denied[] = {"*metadata/" BF_ICE_PRIVATE_PREFIX "*", NULL};
 
 BfS3Scope
 bf_ice_serve_scope(bool may_write)

@@ -50,10 +50,10 @@ sql(qq{CREATE SERVER s3 FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse 's3:/
 	GRANT SELECT ON t, t1, t2, t3 TO reader, plain, stranger; GRANT ALL ON t1 TO writer});
 
 my $read = ask('reader', 't1');
-my $reading = "Allow s3:GetObject on t1/data/* t1/metadata/* t1/*.parquet\n";
-is(policy_of($read), "Allow s3:ListBucket on t1/data/* t1/metadata/*\n" . $reading . 'Deny s3:* on t1/metadata/_*', "a reader's keys read one table");
+my $reading = "Allow s3:GetObject on t1/*data/* t1/*.parquet\n";
+is(policy_of($read), "Allow s3:ListBucket on t1/data/* t1/metadata/*\n" . $reading . 'Deny s3:* on t1/*metadata/_*', "a reader's keys read one table");
 is(policy_of(ask('writer', 't1')), "Allow s3:ListBucket on t1/*\n" . $reading . "Allow s3:PutObject s3:DeleteObject s3:AbortMultipartUpload on t1/data/* t1/metadata/*\n"
-	  . "Deny s3:PutObject on t1/metadata/*.metadata.json\nDeny s3:* on t1/metadata/_*", "a writer's keys write its files");
+	  . "Deny s3:PutObject on t1/metadata/*.metadata.json\nDeny s3:* on t1/*metadata/_*", "a writer's keys write its files");
 is("@{ $read->{config} }{qw(s3.endpoint s3.path-style-access client.region s3.region)}", "$url/ true us-east-1 us-east-1", 'the answer says where the store is');
 is(sprintf('%.0f', ($read->{config}{'s3.session-token-expires-at-ms'} / 1000 - $^T) / 3600), 1, 'and when the keys end');
 is(ask('reader', 't1', renewalPath => 'v1/there')->{config}{'client.refresh-credentials-endpoint'}, 'v1/there', 'and where new ones are');
