@@ -36,6 +36,7 @@
 #define SLOW_US (5 * USECS_PER_SEC)
 #define UNASKED_US (10 * USECS_PER_SEC)
 #define THOROUGH_US (10 * USECS_PER_MINUTE)
+#define REPORTS_BEFORE_WARNING 3
 #define REPORT_US (2 * USECS_PER_SEC)
 #define LOG_US USECS_PER_MINUTE
 
@@ -53,6 +54,7 @@ typedef struct Feed
 	TimestampTz thorough_at;
 	TimestampTz report_at; /* the earliest time for the next report to its group */
 	bool needs_report;
+	int failed_reports;	 /* in a row */
 	int64 unlogged_rows; /* bifang.jobs gets them once a minute */
 	TimestampTz unlogged_since;
 } Feed;
@@ -428,9 +430,11 @@ report_to_group(void *arg)
 		bifang_lease_has_state(NULL, BF_LEASE_LOST))
 		return;
 	error = bifang_attempt(send_report, &(Report){o, feed});
-	if (error == NULL)
+	feed->needs_report = error != NULL;
+	feed->failed_reports = error != NULL ? feed->failed_reports + 1 : 0;
+	/* A broker refuses a group's first requests, until the group has a coordinator. */
+	if (feed->failed_reports < REPORTS_BEFORE_WARNING)
 		return;
-	feed->needs_report = true;
 	feed->report_at = GetCurrentTimestamp() + USECS_PER_MINUTE;
 	if (ConditionalLockRelationOid(feed->is.relid, RowExclusiveLock) &&
 		bifang_table_is_ours(feed->is.relid) && bifang_lock_feeds(feed->is.table_id, false))

@@ -118,7 +118,8 @@ tell_of_slot(const BifangMirrorSet *set, int level, const char *why)
 		(errmsg("replication slot \"%s\" may still be on the source", set->slot),
 		 errdetail_internal("%s", why),
 		 errhint(
-			 "If nobody reads it, call pg_drop_replication_slot() there, because it keeps WAL.%s",
+			 "If this database is a copy of one that is still in use, leave the slot alone. "
+			 "Otherwise call pg_drop_replication_slot() there, because it keeps WAL.%s",
 			 set->asked.publication == NULL
 				 ? " Drop the publication of that name too. Its comment lists the tables that it "
 				   "has given REPLICA IDENTITY FULL."
