@@ -27,7 +27,7 @@ deps: ## Install the packages that building and testing need (apt)
 	@$(DEPS)
 
 # --- The suites of test/suites.txt --------------------------------------------------------------
-SUITE = test/tools/suite.sh
+SUITE = bash test/tools/suite.sh
 SUITE_NAMES := $(shell $(SUITE) list)
 
 .PHONY: $(SUITE_NAMES) test-all
