@@ -76,7 +76,7 @@ BEGIN
 			replace(expression, 'ZONE ?', 'ZONE ' || quote_literal(zone)), op);
 	END LOOP;
 END$$;
-SELECT * FROM unnest('{UTC, America/New_York, America/Havana, America/Goose_Bay, Pacific/Apia, Australia/Lord_Howe, CET, FAR-100}'::text[]) zone,
+SELECT * FROM unnest('{UTC, America/New_York, America/Havana, America/Goose_Bay, Pacific/Apia, Australia/Lord_Howe, Europe/Paris, FAR-100}'::text[]) zone,
 	unnest(ARRAY['ts::date', 'ts::timestamp', 'local::timestamptz', $$date_trunc('hour', ts)$$, $$date_trunc('day', ts)$$,
 		$$date_trunc('month', ts)$$, $$date_trunc('day', ts, 'America/Havana')$$, $$date_trunc('month', d)$$, 'extract(year FROM ts)',
 		'(ts AT TIME ZONE ?)::date', '(local AT TIME ZONE ?)']) expression,

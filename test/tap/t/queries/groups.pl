@@ -123,8 +123,10 @@ my @sets = (
 	'SELECT few, count(DISTINCT (k, name)), count(DISTINCT (nullif(k, k), wide % 5, price)) FROM t GROUP BY 1',
 	'SELECT count(DISTINCT (k, few)) FROM t',
 	'SELECT mode() WITHIN GROUP (ORDER BY price), count(DISTINCT k), sum(k) FROM t');
-agree('sets of values', $_, '^(?!.*one by one: [1-9]).*Vector Agg', @sets) for $little, $much;
-agree('sets of values that are given one by one', $little, 'one by one: [1-9]',
+# From PostgreSQL 16 on, the planner would sort by the row value, which only the executor can do.
+my $unsorted = $node->pg_version >= 16 ? 'SET enable_presorted_aggregate = off;' : q{};
+agree('sets of values', "$_ $unsorted", '^(?!.*one by one: [1-9]).*Vector Agg', @sets) for $little, $much;
+agree('sets of values that are given one by one', "$little $unsorted", 'one by one: [1-9]',
 	map { s/\ FROM\ t/, sum(big * 2.0) FROM t/xr } @sets);
 agree('and without groups of our own', "$much SET bifang.vector_groups = off;", 'Vector Agg',
 	'SELECT few, count(DISTINCT k), count(DISTINCT big) FILTER (WHERE k = 1), sum(price) FROM t GROUP BY 1');
@@ -312,7 +314,7 @@ SKIP:
 
 sub error_of { my ($sql) = @_; return ($node->psql('utf8', $sql))[2]; }
 like(error_of("\\set VERBOSITY verbose\n$little SET bifang.cores = 2; SET temp_file_limit = '200kB'; SET search_path = l; $many[0]"),
-	qr/53400:.*exceeds\ temp_file_limit/x, 'temp_file_limit holds');
+	qr/53400:.*exceeds\ "?temp_file_limit/x, 'temp_file_limit holds');
 like(error_of("$little SET statement_timeout = '300ms'; SELECT a.id, b.id FROM l.t a JOIN l.t b USING (k) GROUP BY 1, 2 HAVING count(*) > 1"),
 	qr/statement\ timeout/x, 'spilling threads are cancelled');
 is(sql('SELECT count(*) FROM pg_ls_tmpdir()'), '0', 'and leave no file');
