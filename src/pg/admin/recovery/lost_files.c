@@ -331,8 +331,8 @@ report_loss(Repair *r, const BifangLakeTable *row, const BfIceLoss *loss)
 		s != NULL
 			? psprintf("snapshot " INT64_FORMAT " (%s) is taken back, because \"%s\" is missing",
 					   (int64) s->id, bifang_shown(s->operation != NULL ? s->operation : "?"), path)
-			: psprintf("the " INT64_FORMAT " rows of the missing file \"%s\" are given up",
-					   (int64) loss->file->entry.record_count, path);
+			: psprintf("the missing file \"%s\" is given up, with a row count of " INT64_FORMAT,
+					   path, (int64) loss->file->entry.record_count);
 
 	r->result.sentences = lappend(r->result.sentences, sentence);
 	MemoryContextSwitchTo(old);
