@@ -114,7 +114,7 @@ rename $manifest, "$dir/away" or die "rename: $!\n";
 like(repair('own'), qr/ERROR.*cannot\ be\ taken\ back/x, "a flush's manifest is not given up");
 rename "$dir/away", $manifest or die "rename: $!\n";
 unlink grep { /parquet/x } @files;
-like(repair('own'), qr/the\ 1\ rows.*given\ up/x, 'its data file is');
+like(repair('own'), qr/given\ up,\ with\ a\ row\ count\ of\ 1\b/x, 'its data file is');
 is(rows('own'), '199|19900|0', 'and no other');
 
 $rest->stop;
