@@ -80,7 +80,8 @@ class Company(Production):
     def show_panel(self, dice):
         table = dice.choice(list(PANELS))
         ours, twin = (PANELS[table].format(t=name) for name in (table, f"{table}_twin"))
-        differing = f"WITH a AS ({ours}), b AS ({twin}) SELECT * FROM ((SELECT * FROM a EXCEPT ALL SELECT * FROM b) UNION ALL (SELECT * FROM b EXCEPT ALL SELECT * FROM a)) d"
+        differing = f"""WITH a AS ({ours}), b AS ({twin})
+            SELECT * FROM ((SELECT * FROM a EXCEPT ALL SELECT * FROM b) UNION ALL (SELECT * FROM b EXCEPT ALL SELECT * FROM a)) d"""
         check(f"Superset's panel of {table} differs from its twin's in", self.superset.run(differing), [])
         ((n, ids, last),) = self.superset.run("SELECT count(*) AS n, count(DISTINCT id) AS ids, max(id) AS last FROM purchases")
         check(f"Superset sees each record up to {last} at most once", n, ids)
@@ -192,7 +193,8 @@ class Company(Production):
             node.start()
             node.await_leadership()
             # The worker flushes while the operator reads the manual, and Spark will need those files.
-            wait_until("a flush has come before the adoption", lambda: node.sql("SELECT FROM bifang.tables WHERE table_name = 'purchases' AND metadata_location ~ '/_copies/'"))
+            is_copied = "SELECT FROM bifang.tables WHERE table_name = 'purchases' AND metadata_location ~ '/_copies/'"
+            wait_until("a flush has come before the adoption", lambda: node.sql(is_copied))
             node.sql("SELECT bifang.adopt()")
         began = time.monotonic()
         shop.check_files(node, when)
@@ -205,7 +207,13 @@ class Company(Production):
 
 def run(site):
     company = Company(site)
-    events = {"the upgrade": company.upgrade, "the migration": company.migrate, "the failover": company.kill, "the clone": company.start_clone, "the restore": company.restore}
+    events = {
+        "the upgrade": company.upgrade,
+        "the migration": company.migrate,
+        "the failover": company.kill,
+        "the clone": company.start_clone,
+        "the restore": company.restore,
+    }
     began = time.monotonic()
     company.await_healing("the morning", began)
     company.compare("the morning")

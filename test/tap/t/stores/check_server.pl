@@ -207,6 +207,6 @@ is(check(app => 'source'), 'ok ok', 'a source of mirrors');
 like(check(app => 'source', q{BEGIN; ALTER USER MAPPING FOR postgres SERVER app OPTIONS (SET user 'stranger');}), qr/^failed\ skipped:.*user/x,
 	'... that refuses the login');
 $source->safe_psql('postgres', 'ALTER ROLE app NOREPLICATION');
-like(check(app => 'source'), qr/^ok\ failed:.*REPLICATION/x, '... or the replication connection');
+like(check(app => 'source'), qr/^ok\ failed:.*REPLICATION/sx, '... or the replication connection');
 
 done_testing();
