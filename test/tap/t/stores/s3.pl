@@ -115,7 +115,7 @@ SKIP:
 	my ($port) = $out =~ /:(\d+)\n/;
 	sql(qq{CREATE SERVER web FOREIGN DATA WRAPPER bifang_fdw OPTIONS (format 'parquet');
 		CREATE FOREIGN TABLE w (i int) SERVER web OPTIONS (location 'https://127.0.0.1:$port/rows.parquet')});
-	like(failure('SELECT sum(i) FROM w'), qr/no answer from the web server.*cert/, 'an unknown certificate is refused');
+	like(failure('SELECT sum(i) FROM w'), qr/no answer from the web server.*(?:certificate|SSL CA cert)/, 'an unknown certificate is refused');
 	is(sql("ALTER SERVER web OPTIONS (ADD store_sslrootcert '$dir/cert.pem'); SELECT sum(i) FROM w"), sql('SELECT sum(i) FROM twin'),
 		'a known one is taken, from a server without ranges and lengths');
 	like(failure("ALTER FOREIGN TABLE w OPTIONS (SET location 'https://localhost:$port/rows.parquet'); SELECT sum(i) FROM w"), qr/certificate/,
