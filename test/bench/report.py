@@ -15,8 +15,8 @@ import sys
 # For each block: the benchmark, which of its tables, and the page's words for the columns that it keeps.
 TABLES = {
     "scans": ("scans", 0, None),
-    "bi": ("bi", -1, ["Workload", "Against", "Mean, worst"]),
-    "bi_growth": ("bi_growth", -1, ["Workload", None, "Growth: mean, worst", "Relative to DuckDB's", "MB before", "MB after"]),
+    "bi": ("bi", -1, ["Workload", "Against", None, "Mean, worst"]),
+    "bi_growth": ("bi_growth", -1, ["Workload", "Settings", "Growth: mean, worst", "Relative to DuckDB's", "MB before", "MB after"]),
     "bi_ways": ("bi_ways", -1, ["Workload", "Aggregate cache", "Typed, ms", "Cursor", "Prepared", "Sorted view"]),
     "tiers": ("tiers", 0, ["Query", "Heap", "Live", "Offload", "Offload, zstd", "Parquet"]),
     "key_column": ("tiers", -1, ["Tier", "Look-up", "Scan", None]),
