@@ -29,11 +29,11 @@ CREATE TABLE queries (n serial, what text, query text);
 INSERT INTO queries (what, query) VALUES
 	('pushed sum', 'SELECT sum(id) FROM events_%s'),
 	('pushed filter', 'SELECT count(*) FROM events_%s WHERE amount < 10'),
-	('rows: sum', 'SELECT sum(id) FROM (SELECT id FROM events_%s OFFSET 0) x'),
+	('rows: sum', 'SELECT sum(id) FROM events_%s'),
 	('rows: volatile filter', 'SELECT sum(amount) FROM events_%s WHERE random() <= person + 1'),
 	('short: pushed sum', 'SELECT sum(id) FROM short_%s'),
 	('short: pushed filter', 'SELECT count(*) FROM short_%s WHERE amount < 10'),
-	('short: rows: sum', 'SELECT sum(id) FROM (SELECT id FROM short_%s OFFSET 0) x'),
+	('short: rows: sum', 'SELECT sum(id) FROM short_%s'),
 	('binary COPY', $$COPY (TABLE events_%s) TO '/dev/null' (FORMAT binary)$$),
 	('jsonb member', $$SELECT count(*) FROM documents_%s WHERE doc->>'kind' = 'kind 3'$$),
 	('struct member', $$SELECT count(*) FROM documents_%s WHERE (item).kind = 'kind 3'$$);
@@ -41,10 +41,11 @@ INSERT INTO queries (what, query) VALUES
 CREATE FUNCTION cpu_ms() RETURNS numeric LANGUAGE sql AS $$
 	SELECT pg_sleep(0.001); -- the kernel counts when a process stops running
 	SELECT split_part(pg_read_file('/proc/self/schedstat'), ' ', 1)::numeric / 1e6 $$;
-CREATE FUNCTION runs(query text, turns int) RETURNS TABLE (turn int, tier text, ms numeric) LANGUAGE plpgsql AS $$
+CREATE FUNCTION runs(query text, turns int, on_vectors boolean) RETURNS TABLE (turn int, tier text, ms numeric) LANGUAGE plpgsql AS $$
 DECLARE
 	same boolean;
 BEGIN
+	PERFORM set_config(name, on_vectors::text, true) FROM unnest('{bifang.vector_aggregates,bifang.vector_random}'::text[]) name;
 	FOR tier IN SELECT * FROM tiers WHERE query ~ '^SELECT' LOOP
 		EXECUTE format('SELECT (%s) = (%s)', format(query, tier), format(query, 'heap')) INTO same;
 		ASSERT same, 'DIFFERENT from the heap: ' || format(query, tier);
@@ -61,7 +62,7 @@ CREATE FUNCTION report(wanted text, turns int) RETURNS TABLE (what text, tier te
 	SELECT what, tier, format('%s (%s)', round(percentile_disc(0.5) WITHIN GROUP (ORDER BY ms)),
 		round(percentile_disc(0.5) WITHIN GROUP (ORDER BY ratio), 2))
 	FROM (SELECT n, what, tier, ms, ms / min(ms) FILTER (WHERE tier = 'heap') OVER (PARTITION BY n, turn) AS ratio
-		FROM queries, runs(query, turns) WHERE what ~ wanted) x GROUP BY n, what, tier ORDER BY n, tier $$;
+		FROM queries, runs(query, turns, what !~ 'rows:') WHERE what ~ wanted) x GROUP BY n, what, tier ORDER BY n, tier $$;
 
 \echo Milliseconds, and times the heap, for :rows events or a fifth as many documents
 SELECT * FROM report('', :turns) \crosstabview
