@@ -9,9 +9,10 @@ import re
 import statistics
 import sys
 import time
-from contextlib import closing
+from contextlib import closing, suppress
 from pathlib import Path
 
+import duckdb
 import psycopg
 
 from bi_engines import DuckDB, Engine, Session, pin_to_cores
@@ -48,8 +49,13 @@ def measure(database: str, search_path: str, query: str, timeout: float) -> tupl
 
 
 def duckdb_ms(choice: Choice, database: Database, scale: int) -> dict[int, float]:
+    """By query, without those for which DuckDB has too little memory."""
+    times = {}
     with closing(DuckDB(choice.files(database, scale))) as engine:
-        return {number: least_ms(engine, choice.peer_queries[number]) for number in choice.queries}
+        for number in choice.queries:
+            with suppress(duckdb.OutOfMemoryException):
+                times[number] = least_ms(engine, choice.peer_queries[number])
+    return times
 
 
 def main() -> None:
@@ -68,11 +74,15 @@ def main() -> None:
             growth, excess, memory = {}, {}, []
             for number, query in choice.queries.items():
                 (small, small_mb), (large, large_mb) = (measure(database.name, path, query, o.timeout) for path in paths)
-                peer_growth = peer_large[number] / peer_small[number]
-                growth[number], excess[number] = large / small, large / small / peer_growth
+                growth[number] = large / small
                 memory.append((small_mb, large_mb))
+                peer = "DuckDB ran out of memory"
+                if number in peer_large:
+                    peer_growth = peer_large[number] / peer_small[number]
+                    excess[number] = growth[number] / peer_growth
+                    peer = f"DuckDB {peer_small[number]:6.0f} {peer_large[number]:6.0f} ms {peer_growth:5.1f}"
                 print(f"{choice.label} {number:2} {database.name} {small:6.0f} {large:6.0f} ms {large / small:5.1f} {small_mb:5.0f} {large_mb:5.0f} MB",
-                      f"DuckDB {peer_small[number]:6.0f} {peer_large[number]:6.0f} ms {peer_growth:5.1f}", sep="  ", flush=True)
+                      peer, sep="  ", flush=True)
             missed |= statistics.geometric_mean(excess.values()) > EXCESS_MAX
             most = " | ".join(f"{max(column):.0f}" for column in zip(*memory, strict=True))
             summary.append(f"| {choice.label} | {database.name} | {mean_and_worst(growth)} | {mean_and_worst(excess)} | {most} |")
