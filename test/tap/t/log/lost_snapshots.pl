@@ -47,8 +47,6 @@ sub delete_last_flush
 	return;
 }
 
-sub tag_head { my ($m) = @_; $m->{refs}{kept} = { type => 'tag', 'snapshot-id' => $m->{'current-snapshot-id'} }; return; }
-
 sql("CREATE FOREIGN TABLE $_ (i int, change text OPTIONS (meta 'change')) SERVER lake;" . flushed($_, '1, 5') . flushed($_, 2) . "INSERT INTO $_ (i) VALUES (3)") for @tables;
 my %before = map { $_ => position($_) } @tables;
 $node->backup('b');
@@ -68,10 +66,11 @@ they('theirs_new', \&delete_last_flush);
 sql(flushed('theirs_new', 9));
 my $after = position('theirs_new');
 sql("DELETE FROM $_ WHERE i = 1; SELECT bifang.flush('$_')") for qw(deleted forgotten);
-they('forgotten', \&tag_head);
+# Thinning keeps the oldest snapshot, so a gap begins behind the one that an expiry leaves.
 sql(flushed('forgotten', 9) . q{SELECT bifang.expire('forgotten', '0')});
 sql('CREATE FOREIGN TABLE skewed (i int, change text OPTIONS (meta \'change\')) SERVER lake;' . flushed('skewed', 1) . flushed('skewed', 2));
-they('skewed', sub { tag_head(@_); $_[0]{'last-updated-ms'} += 3000 });
+sql(q{SELECT bifang.expire('skewed', '0')});
+they('skewed', sub { $_[0]{'last-updated-ms'} += 3000 });
 sql(flushed('skewed', 3));
 they('skewed', sub { $_[0]{'last-updated-ms'} -= 3000 });
 sql(flushed('skewed', 4));
@@ -82,7 +81,7 @@ sql(flushed($_, 9) x 230) for @tables, 'skewed';
 like(since('theirs_lost', $lost{theirs_lost}), $refused, 'the position counts a lost commit of another engine');
 like(since('theirs_new', $lost{theirs_new}), $refused, 'another engine has got one of its sequence numbers');
 like(since('deleted', $lost{deleted}), qr/\Adelete1\z|$refused/x, 'a flush of deletes has got one');
-like(since('forgotten', $lost{forgotten}), $refused, 'and these deletes are forgotten');
+like(since('forgotten', $lost{forgotten}), qr/$refused.*has[ ]not[ ]come[ ]from/sx, 'and these deletes are forgotten');
 is(since('theirs_lost', $before{theirs_lost}), q{}, 'a position from before the failover holds');
 is(since('theirs_new', $before{theirs_new}), 'delete2', 'also across the commit of another engine');
 is(since('theirs_new', $after), q{}, 'and so does a position behind that commit');
