@@ -26,7 +26,7 @@ const BfParquetWriteOptions bf_parquet_write_defaults = {
 	.checksums = true,
 	.bound_bytes = BFI_BOUND_BYTES,
 	.bloom_false = 0.01,
-	.created_by = "bifang_fdw version 0.6",
+	.created_by = "bifang_fdw version 0.7",
 };
 
 static bool

@@ -6,7 +6,7 @@
 
 #include "base/status.h"
 
-#define BFI_REST_VERSION "0.6"
+#define BFI_REST_VERSION "0.7"
 
 /* The parsed command line. Strings point into argv, and are NULL if the option is not given. */
 typedef struct BfiOptions

@@ -83,7 +83,8 @@ static const struct
 	[BIFANG_RELEASE_0_4] = {"release",
 							{"release", "row_mark", "schema_mirror", "schema_mirror_table"}},
 	[BIFANG_RELEASE_0_5] = {"last_file", {"last_file"}},
-	[BIFANG_RELEASE_0_6] = {NULL, {NULL}}};
+	[BIFANG_RELEASE_0_6] = {"lease", {NULL}},
+	[BIFANG_RELEASE_0_7] = {NULL, {NULL}}};
 
 /* A table that came with the release; NULL for the last release. */
 static const char *

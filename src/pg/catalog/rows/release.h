@@ -6,7 +6,7 @@
 
 #include "postgres.h"
 
-#define BIFANG_VERSION "0.6"
+#define BIFANG_VERSION "0.7"
 
 /* A version of the extension, as 100 * major + minor. */
 typedef enum BifangRelease
@@ -18,7 +18,8 @@ typedef enum BifangRelease
 	BIFANG_RELEASE_0_4,
 	BIFANG_RELEASE_0_5,
 	BIFANG_RELEASE_0_6,
-	BIFANG_RELEASE_CURRENT = BIFANG_RELEASE_0_6
+	BIFANG_RELEASE_0_7,
+	BIFANG_RELEASE_CURRENT = BIFANG_RELEASE_0_7
 } BifangRelease;
 
 /* Has ALTER EXTENSION UPDATE brought the database to that release? Until then an older library may

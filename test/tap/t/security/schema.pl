@@ -98,6 +98,6 @@ in(q{CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw; INSERT INTO bifang.iceb
 like(out('ALTER EXTENSION bifang_fdw UPDATE'), qr/^$/, 'until it is a superuser\'s');
 is(in('SELECT is_called FROM bifang.called') . in($members), 'f0', 'the update calls nothing of others');
 is(in('SELECT catalog_name, server_name FROM bifang.catalog'), 'lake|lake', 'and does what it should');
-is(in("SELECT extversion FROM pg_extension WHERE extname = 'bifang_fdw'"), '0.6', 'the newest version');
+is(in("SELECT extversion FROM pg_extension WHERE extname = 'bifang_fdw'"), '0.7', 'the newest version');
 
 done_testing();

@@ -1,7 +1,7 @@
 /*
- * sql/bifang_fdw--0.6.sql: all objects of version 0.6, for CREATE EXTENSION.
+ * sql/bifang_fdw--0.7.sql: all objects of version 0.7, for CREATE EXTENSION.
  *
- * bifang_fdw--0.5--0.6.sql must lead to the same objects; test/tap/t/upgrade/update.pl compares them.
+ * bifang_fdw--0.6--0.7.sql must lead to the same objects; test/tap/t/upgrade/update.pl compares them.
  * The C code reads columns by position, so a new column goes last in both.
  */
 
@@ -672,7 +672,7 @@ REVOKE ALL ON bifang.feed_state, bifang.feed_statement FROM PUBLIC;
 CREATE TABLE bifang.release (version text NOT NULL) USING heap;
 ALTER TABLE bifang.release REPLICA IDENTITY FULL;
 COMMENT ON TABLE bifang.release IS 'The version of the extension, which tells a restore what wrote the dump.';
-INSERT INTO bifang.release VALUES ('0.6');
+INSERT INTO bifang.release VALUES ('0.7');
 SELECT pg_catalog.pg_extension_config_dump('bifang.release', '');
 
 CREATE TABLE bifang.kept_table (
