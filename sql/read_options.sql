@@ -115,9 +115,3 @@ SELECT count(*) FROM foreign_to;
 DROP SERVER s CASCADE;
 DROP SCHEMA ro CASCADE;
 DROP ROLE ro_user;
-
--- Settings that are given before the library is loaded stay, and all are found under their names.
-\connect
-SET bifang.tail_limit = '3kB';
-LOAD 'bifang_fdw';
-SELECT current_setting('bifang.tail_limit') AS given, bool_and(current_setting(name) IS NOT NULL) AS found FROM pg_settings;

@@ -280,14 +280,14 @@ fresh() (
 		return
 	fi
 	eval "$(test/tools/server.sh env fresh)"
-	test/tools/server.sh start fresh fresh shared_preload_libraries=bifang_fdw "unix_socket_directories=$PGHOST,$shared" || return
+	test/tools/server.sh start fresh fresh bifang.worker=on "unix_socket_directories=$PGHOST,$shared" || return
 	PGBIN=$PGBIN "$peers" test/interop/fresh.py "$shared" "$other" "${readers[@]}"
 )
 # A server of its own, with the worker, which JDBC can reach. The arguments are those of read_points.py.
 read_points() (
 	trap 'test/tools/server.sh drop points' EXIT
 	eval "$(test/tools/server.sh env points)"
-	test/tools/server.sh start points fresh shared_preload_libraries=bifang_fdw listen_addresses=127.0.0.1 bifang.worker_naptime=1s \
+	test/tools/server.sh start points fresh bifang.worker=on listen_addresses=127.0.0.1 bifang.worker_naptime=1s \
 		bifang.worker_launch_interval=1s || return
 	SERVER_LOG=$(test/tools/server.sh log points) PYTHONPATH=$("$peers" -c 'import sysconfig; print(sysconfig.get_path("purelib"))') "$@"
 )
@@ -304,7 +304,7 @@ with_worker() (
 	# shellcheck disable=SC2064
 	trap "test/tools/server.sh drop $name" EXIT
 	eval "$(test/tools/server.sh env "$name")"
-	test/tools/server.sh start "$name" fresh shared_preload_libraries=bifang_fdw bifang.worker_launch_interval=1s \
+	test/tools/server.sh start "$name" fresh bifang.worker=on bifang.worker_launch_interval=1s \
 		"bifang.test_store=$dir/buckets" "${settings[@]}" || return
 	install -d -m 755 -o "$SERVER_USER" "$dir/lake" "$dir/buckets" "$dir/buckets/lake"
 	PYTHONPATH=$("$peers" -c 'import sysconfig; print(sysconfig.get_path("purelib"))') "${@/#DIR/$dir}"

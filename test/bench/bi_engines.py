@@ -35,8 +35,6 @@ class Engine:
 class Session(Engine):
     def __init__(self, database: str, search_path: str, timeout: float, options: str = "") -> None:
         self.db = connect(database, f"-c search_path={search_path} -c statement_timeout={timeout * 1000:.0f} {options}")
-        # As if it were preloaded: otherwise the planner's hook would miss the first query.
-        self.db.execute("LOAD 'bifang_fdw'")
         self.pid = self.db.info.backend_pid
         os.sched_setaffinity(self.pid, os.sched_getaffinity(0))
 

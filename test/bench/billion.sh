@@ -57,7 +57,7 @@ upserts() {
 }
 
 for days in ${DAYS:-10 100}; do
-	"$server" start billion fresh fsync=off timezone=UTC max_wal_size=4GB shared_preload_libraries=bifang_fdw bifang.worker=off client_min_messages=warning >/dev/null || exit 1
+	"$server" start billion fresh fsync=off timezone=UTC max_wal_size=4GB client_min_messages=warning >/dev/null || exit 1
 	sql >/dev/null <<-END || exit 1
 		CREATE EXTENSION bifang_fdw;
 		CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw OPTIONS (direct_load 'true');

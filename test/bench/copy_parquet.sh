@@ -6,7 +6,7 @@
 . "$(dirname "$0")/../lib.sh"
 
 server=$ROOT/test/tools/server.sh
-"$server" start copy fresh fsync=off max_wal_size=4GB shared_preload_libraries=bifang_fdw bifang.worker=off client_min_messages=warning >/dev/null || exit 1
+"$server" start copy fresh fsync=off max_wal_size=4GB client_min_messages=warning >/dev/null || exit 1
 trap '"$server" drop copy >/dev/null' EXIT
 file=$("$server" path copy)/orders.parquet
 

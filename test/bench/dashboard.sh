@@ -8,7 +8,7 @@ cd "$ROOT" || exit 2
 venv=build/venv/bench
 [ -x $venv/bin/pip ] || python3 -m venv $venv || die "no virtual environment can be made"
 $venv/bin/pip install -q --disable-pip-version-check duckdb 'psycopg[binary]' pytz || die "duckdb and psycopg cannot be installed"
-test/tools/server.sh start bench fresh shared_preload_libraries=bifang_fdw bifang.aggregate_cache=16MB timezone=UTC >/dev/null || exit 1
+test/tools/server.sh start bench fresh bifang.worker=on bifang.aggregate_cache=16MB timezone=UTC >/dev/null || exit 1
 trap 'test/tools/server.sh drop bench >/dev/null' EXIT
 eval "$(test/tools/server.sh env bench)"
 $venv/bin/python -B test/bench/dashboard.py "${DAYS:-100}"

@@ -18,7 +18,7 @@ my $columns = 'id bigint, version bigint, kind text, amount numeric(12,2), at ti
 make_brokers(1);
 my $broker = address('PLAIN');
 start_peer($broker);
-my $node = new_lake('feeds', jit => 'off', fsync => 'on', log_statement => 'none', shared_preload_libraries => 'bifang_fdw',
+my $node = new_lake('feeds', jit => 'off', fsync => 'on', log_statement => 'none', 'bifang.worker' => 'on',
 	options => q{warehouse '} . PostgreSQL::Test::Utils::tempdir() . q{'});
 my $session = open_session($node);
 

@@ -28,7 +28,7 @@ def first_statement(statement):
 
 
 def cold_start(runs):
-    statements = {"SELECT 1": "SELECT 1", "loading the library": "LOAD 'bifang_fdw'",
+    statements = {"SELECT 1": "SELECT 1",
                   "a row of the heap": "SELECT l_orderkey FROM lineitem_heap LIMIT 1",
                   **{name: QUERIES[name].format("lineitem") for name in ("count(*)", "one key")}}
     turns = [[timed(first_statement, s)[0] for s in statements.values()] for _ in range(runs)]

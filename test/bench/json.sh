@@ -40,7 +40,7 @@ start() {
 		fresh=
 		"$script" stop "$name"
 	fi
-	"$script" start "$name" $fresh jit=on shared_buffers=128MB bifang.worker=off
+	"$script" start "$name" $fresh jit=on shared_buffers=128MB
 }
 
 finish() {

@@ -15,7 +15,7 @@ python=${INTEROP_PYTHON:-build/venv/keys/bin/python}
 }
 eval "$(test/tools/server.sh env keys)"
 if [ -z "${KEEP:-}" ] || ! psql -Xq -c '' postgres 2>/dev/null; then
-	test/tools/server.sh start keys fresh shared_preload_libraries=bifang_fdw bifang.worker=off shared_buffers=2GB \
+	test/tools/server.sh start keys fresh shared_buffers=2GB \
 		maintenance_work_mem=256MB max_wal_size=16GB autovacuum=off >/dev/null || exit 1
 fi
 [ -n "${KEEP:-}" ] || trap 'test/tools/server.sh drop keys' EXIT

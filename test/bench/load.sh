@@ -12,7 +12,7 @@ $python -c 'import duckdb, psycopg2' 2>/dev/null || {
 	echo "SKIPPED: loading: DuckDB cannot be installed from PyPI"
 	exit 0
 }
-test/tools/server.sh start load fresh shared_preload_libraries=bifang_fdw bifang.worker=off >/dev/null || exit 1
+test/tools/server.sh start load fresh >/dev/null || exit 1
 trap 'test/tools/server.sh drop load >/dev/null' EXIT
 eval "$(test/tools/server.sh env load)"
 $python -B test/bench/load.py "$(test/tools/server.sh path load)" "${ROWS:-5000000}" "${TURNS:-5}"

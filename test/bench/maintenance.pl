@@ -41,7 +41,7 @@ sub begin_part
 {
 	my ($name, %settings) = @_;
 
-	$node = new_lake($name, log_statement => 'none', client_min_messages => 'error', shared_preload_libraries => 'bifang_fdw', %settings);
+	$node = new_lake($name, log_statement => 'none', client_min_messages => 'error', 'bifang.worker' => 'on', %settings);
 	store_script('clear', 'set delay 0');
 	sql(qq{DROP FOREIGN TABLE t, p; CREATE TABLE written (tab regclass, at timestamptz);
 		CREATE SERVER s3 FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse 's3://lake/$name', s3_endpoint '$url');
@@ -113,7 +113,7 @@ sub flush
 # Expiry and garbage removal follow the last row for some days. The mean of a later week has the weekly search too.
 sub idle
 {
-	begin_part('idle', shared_preload_libraries => q{}, autovacuum => 'off');
+	begin_part('idle', 'bifang.worker' => 'off', autovacuum => 'off');
 	create_tables('s3', 1);
 	my $clock = Clock->new($node);
 	$clock->start_worker;

@@ -16,7 +16,7 @@ test/tools/server.sh start source fresh "${settings[@]}" >/dev/null || exit 1
 eval "$(test/tools/server.sh env source)"
 source_host=$PGHOST source_port=$PGPORT
 source="host=$PGHOST port=$PGPORT dbname=$PGDATABASE user=$PGUSER"
-test/tools/server.sh start mirror fresh "${settings[@]}" shared_preload_libraries=bifang_fdw bifang.worker_launch_interval=1 >/dev/null || exit 1
+test/tools/server.sh start mirror fresh "${settings[@]}" bifang.worker=on bifang.worker_launch_interval=1 >/dev/null || exit 1
 eval "$(test/tools/server.sh env mirror)"
 
 sql() { "$PGBIN/psql" -XAtq -v ON_ERROR_STOP=1 -c 'SET client_min_messages = error' -c "$1" ${2:+"$2"}; }

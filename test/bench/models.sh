@@ -18,7 +18,7 @@ $python -c 'import duckdb, psycopg2' 2>/dev/null || {
 if [ -n "${KEEP:-}" ] && test/tools/server.sh status models >/dev/null; then
 	test/tools/server.sh restart models >/dev/null || exit 1
 else
-	test/tools/server.sh start models fresh shared_preload_libraries=bifang_fdw bifang.worker=off jit=on >/dev/null || exit 1
+	test/tools/server.sh start models fresh jit=on >/dev/null || exit 1
 fi
 eval "$(test/tools/server.sh env models)"
 read -ra only <<<"${ONLY:-}"

@@ -48,7 +48,7 @@ class Lake:
     def __init__(self, stack, part, store, workload):
         self.label, self.workload, self.commits = f"{store}, {workload}", workload, 0
         name = f"rest_{part}_{store}_{workload}"
-        server_sh("start", name, "fresh", "shared_preload_libraries=bifang_fdw", "client_min_messages=warning")
+        server_sh("start", name, "fresh", "bifang.worker=on", "client_min_messages=warning")
         stack.callback(server_sh, "drop", name)
         self.dir = pathlib.Path(server_sh("path", name))
         self.postmaster = int((self.dir / "data/postmaster.pid").read_text().split()[0])

@@ -4,12 +4,11 @@
 # prints transactions per second of both and the ratio: of single rows by numbers of
 # clients, of 1000 rows; how many commits of 32 writers fail; then
 # what nine aggregates over COMMITS (30000) unsettled commits of ten rows take.
-# The server is of an ordinary build, with its own settings but for STORAGE (wal). The library is
-# preloaded: as it is where the worker runs.
+# The server is of an ordinary build, with its own settings but for STORAGE (wal).
 . "$(dirname "$0")/../lib.sh"
 
 seconds=${SECONDS_EACH:-10}
-"$ROOT/test/tools/server.sh" start bench fresh shared_preload_libraries=bifang_fdw bifang.worker=off min_wal_size=1GB >/dev/null || exit 1
+"$ROOT/test/tools/server.sh" start bench fresh min_wal_size=1GB >/dev/null || exit 1
 eval "$("$ROOT/test/tools/server.sh" env bench)"
 dir=$(mktemp -d)
 trap '"$ROOT/test/tools/server.sh" drop bench >/dev/null; rm -rf "$dir"' EXIT

@@ -20,7 +20,7 @@ fi
 export DATA=$RUN/bench-store/scale-${SCALE:-1} PYTHONPATH=$ROOT/test/stores:$ROOT/test/bench
 "$PEERS/store-py/bin/python" test/bench/store_data.py "${SCALE:-1}" || exit 1
 chmod -R a+rX "$RUN/bench-store"
-test/tools/server.sh start store fresh bifang.worker=off work_mem=64MB jit=off >/dev/null || exit 1
+test/tools/server.sh start store fresh work_mem=64MB jit=off >/dev/null || exit 1
 trap 'test/tools/server.sh drop store >/dev/null' EXIT
 eval "$(test/tools/server.sh env store)"
 [ $# -gt 0 ] || set -- counts times memory

@@ -80,7 +80,6 @@ def run_ours(table, query, on_disk=False):
         location = f"location '{DATA}/{TABLES[table].removeprefix('s3://')}', location_map 's3://bench={DATA}/bench'"
     name, runs = declare("format 'iceberg'", location), []
     with session() as cursor:
-        cursor.execute("LOAD 'bifang_fdw'")
         for _ in range(3):
             store.take_requests()
             start = time.perf_counter()

@@ -16,7 +16,7 @@ install_python shared-py pyspark==3.5.6 duckdb==1.5.5 duckdb-extension-{iceberg,
 	skip "Spark and DuckDB cannot be installed"
 jars shared org.apache.iceberg:iceberg-spark-runtime-3.5_2.12:1.10.0 org.postgresql:postgresql:42.7.4
 
-settings=(shared_preload_libraries=bifang_fdw listen_addresses=127.0.0.1 wal_level=logical max_worker_processes=16
+settings=(bifang.worker=on listen_addresses=127.0.0.1 wal_level=logical max_worker_processes=16
 	bifang.worker_naptime=1s bifang.worker_freshness=30s)
 # Minor releases without this setting allow every plugin.
 if grep -q output_plugin_libraries "$PGSHARE/postgresql.conf.sample"; then settings+=(output_plugin_libraries=bifang_fdw); fi

@@ -8,7 +8,7 @@ use Lake;
 use Mirrors qw(allow_mirrors difference_query);
 
 my @tables = map { "pgbench_$_" } qw(accounts tellers branches history);
-my $node = new_lake('mirror_crashes', fsync => 'off', jit => 'off', log_statement => 'none', shared_preload_libraries => 'bifang_fdw',
+my $node = new_lake('mirror_crashes', fsync => 'off', jit => 'off', log_statement => 'none', 'bifang.worker' => 'on',
 	'bifang.worker_naptime' => 1, 'bifang.worker_launch_interval' => 1, 'bifang.worker_freshness' => 2);
 
 allow_mirrors($node);

@@ -17,7 +17,7 @@ my %schemas = (plain => 'false', typed => 'true');
 my $dir = PostgreSQL::Test::Utils::tempdir();
 my $brokers = start_peer();
 my $node = new_lake('debezium', fsync => 'off', jit => 'off', log_statement => 'none', listen_addresses => '127.0.0.1',
-	shared_preload_libraries => 'bifang_fdw', 'bifang.worker_naptime' => 2, 'bifang.worker_launch_interval' => 1);
+	'bifang.worker' => 'on', 'bifang.worker_naptime' => 2, 'bifang.worker_launch_interval' => 1);
 
 allow_mirrors($node);
 $node->restart;

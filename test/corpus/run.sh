@@ -8,8 +8,7 @@ if [ ! -d "${BIFANG_CORPUS:-}" ]; then
 	exit 0
 fi
 server=$(dirname "$0")/../tools/server.sh
-# Each file has a session of its own, which starts faster with a preloaded library.
-"$server" start corpus shared_preload_libraries=bifang_fdw bifang.worker=off || exit 1
+"$server" start corpus || exit 1
 eval "$("$server" env corpus)"
 BIFANG_SERVER_FILES=$("$server" path corpus)
 export BIFANG_SERVER_FILES

@@ -20,7 +20,7 @@ start_peer($brokers);
 eventually('the topic is made', sub { eval { peer("create events $partitions 2,3,1 min.insync.replicas 2"); 1 } });
 eventually('it has leaders', sub { peer('leaders events') eq '2' x $partitions });
 
-my $node = new_lake('first', jit => 'off', log_statement => 'none', client_min_messages => 'error', shared_preload_libraries => 'bifang_fdw', max_worker_processes => 16,
+my $node = new_lake('first', jit => 'off', log_statement => 'none', client_min_messages => 'error', 'bifang.worker' => 'on', max_worker_processes => 16,
 	restart_after_crash => 'on', wal_keep_size => '512MB', 'bifang.worker_naptime' => 1, 'bifang.worker_launch_interval' => 1, 'bifang.lease_timeout' => 4,
 	options => q{warehouse '} . PostgreSQL::Test::Utils::tempdir() . q{', freshness '3', verify_interval '2'}, init => [ allows_streaming => 1 ]);
 my $produced = 0;

@@ -75,9 +75,7 @@ def set_up() -> SqlCatalog:
 def random_changes(catalog: SqlCatalog) -> None:
     sql(WORKLOAD.with_suffix(".sql").read_text())
     pgbench = [Path(os.environ["PGBIN"]) / "pgbench", "-n", "-c", "4", "-t", "150", "-f", WORKLOAD.with_suffix(".pgbench"), "keys"]
-    # ON CONFLICT (id) may be a session's first statement, which needs the library.
-    loaded = {**os.environ, "PGOPTIONS": "-c session_preload_libraries=bifang_fdw"}
-    check("the random changes", subprocess.run(pgbench, stdout=subprocess.DEVNULL, env=loaded, check=False).returncode, 0)
+    check("the random changes", subprocess.run(pgbench, stdout=subprocess.DEVNULL, check=False).returncode, 0)
     for name in ("flat", "parts"):
         sql(f"SELECT bifang.flush('{name}'); DROP FOREIGN TABLE {name}_main, {name}_strict")
         table = catalog.load_table(f"public.{name}")

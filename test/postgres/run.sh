@@ -37,7 +37,7 @@ start() (
 	echo "$PGHOST/.s.PGSQL.$PGPORT"
 )
 
-settings=(shared_preload_libraries=bifang_fdw bifang.worker=off)
+settings=()
 # These costs lift a plan over a few rows above the engine's threshold, and do not make it a parallel one.
 [ "$mode" != vectors ] || settings+=(cpu_tuple_cost=1000 cpu_operator_cost=250 parallel_setup_cost=1e15)
 lake_socket=$(start "$lake" "${settings[@]}") && heap_socket=$(start "$heap") || exit 1

@@ -57,7 +57,7 @@ WORK=$(mktemp -d -t bifang-rest.XXXXXXXX)
 trap 'test/tools/server.sh drop rest; rm -rf "$WORK"' EXIT
 chmod 755 "$WORK"
 install -d -o "$SERVER_USER" -g "$(id -gn "$SERVER_USER")" -m 2770 "$WORK/lake"
-script=check.py settings=(shared_preload_libraries=bifang_fdw fsync=off)
+script=check.py settings=(bifang.worker=on fsync=off)
 if [ "$*" = together ]; then
 	script=together.py settings+=(wal_level=logical bifang.aggregate_cache=16MB bifang.predicate_cache=4MB bifang.garbage_grace=240s)
 	# Minor releases without this setting allow every plugin.

@@ -28,7 +28,7 @@ for part in "$@"; do
 done
 
 build_programs unit || exit 1
-test/tools/server.sh start stores fresh bifang.worker=off bifang.garbage_grace=0 >/dev/null || exit 1
+test/tools/server.sh start stores fresh bifang.garbage_grace=0 >/dev/null || exit 1
 trap 'test/tools/server.sh drop stores >/dev/null' EXIT
 eval "$(test/tools/server.sh env stores)"
 export WORK=$ROOT/build/test/stores

@@ -4,6 +4,7 @@ package Clock;
 use strict;
 use warnings;
 use IPC::Run;
+use Lake ();
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Time::HiRes qw(sleep);
@@ -45,7 +46,7 @@ sub start_worker
 {
 	my ($self) = @_;
 
-	$self->sql('SELECT bifang.start_worker()');
+	Lake::start_worker($self->{node});
 	$self->{node}->poll_query_until('postgres', "SELECT count(*) = 1 FROM $launcher") or die "no worker\n";
 	$self->{pid} = $self->sql("SELECT pid FROM $launcher");
 	$self->pass_time(0);

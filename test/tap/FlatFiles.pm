@@ -18,7 +18,7 @@ sub flat_files
 {
 	my ($name) = @_;
 
-	$node = new_lake($name, fsync => 'off', 'bifang.worker' => 'off', init => [ extra => [qw(-E UTF8 --locale=C)] ], timezone => 'UTC');
+	$node = new_lake($name, fsync => 'off', init => [ extra => [qw(-E UTF8 --locale=C)] ], timezone => 'UTC');
 	$dir = PostgreSQL::Test::Utils::tempdir() . '/f';
 	return ($node, $dir);
 }

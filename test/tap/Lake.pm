@@ -13,7 +13,7 @@ use PostgreSQL::Test::Cluster;
 use PostgreSQL::Test::Utils;
 use Test::More;
 
-our @EXPORT = qw(rows_in_files lakes_in_store new_lake build_forget start_forgetful crash crash_backends outcome start_script finish_script differences troubles);
+our @EXPORT = qw(rows_in_files lakes_in_store new_lake start_worker stop_worker build_forget start_forgetful crash crash_backends outcome start_script finish_script differences troubles);
 
 my $in_files = 0;
 
@@ -68,7 +68,8 @@ sub copy_or_run
 	return $run->('cp', '-a', $template, $data);
 }
 
-# Whoever runs the tests, the superuser is postgres.
+# Whoever runs the tests, the superuser is postgres. The library is preloaded, unless the server is of another installation, and the
+# background worker is off.
 {
 	no warnings 'redefine';
 	my $init = \&PostgreSQL::Test::Cluster::init;
@@ -80,6 +81,7 @@ sub copy_or_run
 		$clusters++;
 		$params{extra} = [ @{ $params{extra} // [] }, '-U', 'postgres' ];
 		$init->($self, %params);
+		$self->append_conf('postgresql.conf', "shared_preload_libraries = bifang_fdw\nbifang.worker = off") unless $self->install_path;
 		$self->append_conf('postgresql.conf', "bifang.log_storage = files\nbifang.tail_limit = 0") if $in_files;
 		$self->append_conf('postgresql.conf', "bifang.test_store = '$store'") if $store;
 		return;
@@ -111,6 +113,19 @@ sub new_lake
 	});
 	return $node;
 }
+
+sub switch_worker
+{
+	my ($node, $state, $is_done) = @_;
+
+	$node->safe_psql('postgres', "ALTER SYSTEM SET bifang.worker = $state; SELECT pg_reload_conf()");
+	$node->poll_query_until('postgres', "SELECT current_setting('bifang.worker') = '$state' AND $is_done") or die "the worker is not $state\n";
+	return;
+}
+
+# Both last beyond a restart, and override postgresql.conf.
+sub start_worker { return switch_worker(shift, 'on', 'true'); }
+sub stop_worker { return switch_worker(shift, 'off', q{NOT EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'bifang worker')}); }
 
 # The directory where forget.c keeps what it does for start_forgetful(): calls, in the order in which they were made,
 # shadow/, what a power failure would leave, and the file fail, whose lines make syncs fail. Without a compiler the test

@@ -37,7 +37,7 @@ sub resume
 	return HTTP::Tiny->new(proxy => undef, http_proxy => undef)->get("$url/resume");
 }
 
-# kill -9 of the worker that is at the table. Returns when the server has recovered.
+# kill -9 of the worker that is at the table. Returns when the server has recovered, with its workers off.
 sub kill_worker
 {
 	my ($node, $table) = @_;
@@ -46,7 +46,9 @@ sub kill_worker
 	my $logged = -s $node->logfile;
 
 	die "workers at $table: $pid\n" unless $pid =~ /^\d+\z/x;
+	$node->safe_psql('postgres', 'ALTER SYSTEM SET bifang.worker = off');
 	kill 'KILL', $pid;
+	$node->reload;
 	$node->wait_for_log(qr/ready[ ]to[ ]accept[ ]connections/x, $logged);
 	store_script('clear');
 	return;

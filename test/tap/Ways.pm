@@ -105,7 +105,7 @@ sub run_scripts
 	my (undef, $out, $err) = $node->psql($database, <<"SQL" . join(q{}, map { "\\echo <next>\n\\warn <next>\n$_\n" } @scripts, q{}), on_error_stop => 0);
 \\pset recordsep_zero
 \\pset null <null>
-LOAD 'bifang_fdw'; LOAD 'auto_explain';
+LOAD 'auto_explain';
 SET auto_explain.log_min_duration = 0; SET auto_explain.log_analyze = on; SET auto_explain.log_timing = off; SET auto_explain.log_level = info;
 SET client_encoding = UTF8; SET plan_cache_mode = force_generic_plan; SET bifang.predicate_cache = 0; SET bifang.aggregate_cache = 0;
 $settings

@@ -29,7 +29,6 @@ SELECT name, '`' || name || '`' FROM option WHERE applies_to LIKE 'server, forei
 SELECT name, '`' || name || '`' FROM option WHERE applies_to LIKE '%, IMPORT%' ORDER BY name COLLATE "C" \g :imports
 SQL
 sql >"$out/settings" <<'SQL'
-LOAD 'bifang_fdw';
 SELECT substr(name, 8), format('| `%s` | %s | %s | %s |', name,
 	CASE WHEN boot_val IN ('-1', '0') THEN boot_val
 		WHEN unit IN ('kB', '8kB', 'B', 'MB') THEN pg_size_pretty(pg_size_bytes(boot_val || unit))

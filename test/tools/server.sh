@@ -16,7 +16,7 @@
 #   test/tools/server.sh drop-all              all that there are; comes before make clean
 #
 # An instance lives in build/servers/NAME, listens on a Unix socket only and runs with fsync on, from
-# the binaries that `make stage` made.
+# the binaries that `make stage` made. It preloads the library; bifang.worker=on starts the worker.
 . "$(dirname "$0")/../lib.sh"
 
 usage() {
@@ -72,6 +72,8 @@ create() {
 		fsync = on
 		shared_buffers = 64MB
 		jit = off
+		shared_preload_libraries = bifang_fdw
+		bifang.worker = off
 		bifang.aggregate_cache = 0
 		bifang.predicate_cache = 0 # counters and benchmarks are of first runs
 		max_prepared_transactions = 16

@@ -12,7 +12,7 @@ my $node = old_node('beside_jobs', '0.5');
 my $warehouse = PostgreSQL::Test::Utils::tempdir();
 $node->safe_psql('postgres', qq{CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse '$warehouse');
 	CREATE FOREIGN TABLE t (id int) SERVER lake});
-$node->append_conf('postgresql.conf', 'shared_preload_libraries = bifang_fdw');
+$node->append_conf('postgresql.conf', 'bifang.worker = on');
 switch_to($node, 'today');
 
 my ($job, $update) = map { open_session($node) } 1, 2;

@@ -86,7 +86,7 @@ my $newest = 'WHERE "offset" >= ' . ($offset - 10);
 sub bytes_read
 {
 	my $settings = shift;
-	my $plan = $node->safe_psql('postgres', "LOAD 'bifang_fdw'; $settings EXPLAIN (ANALYZE, COSTS off, TIMING off) SELECT value FROM k $newest");
+	my $plan = $node->safe_psql('postgres', "$settings EXPLAIN (ANALYZE, COSTS off, TIMING off) SELECT value FROM k $newest");
 	my ($bytes) = $plan =~ /I\/O: .*bytes=(\d+)/;
 	return $bytes;
 }
@@ -111,7 +111,7 @@ rename "$dir/index", "$dir/t-0/00000000000000000000.index";
 
 my $sum = 'SELECT count(*), sum("offset"), md5(string_agg(value, \'\' ORDER BY "offset")) FROM k';
 my $all = $node->safe_psql('postgres', $sum);
-is($node->safe_psql('postgres', "LOAD 'bifang_fdw'; SET bifang.enable_header_walk = off; $sum"), $all, 'the same rows without');
+is($node->safe_psql('postgres', "SET bifang.enable_header_walk = off; $sum"), $all, 'the same rows without');
 like($all, qr/^\d{3}\|/, 'rows of committed transactions');
 
 # One that stays open hides what is behind it.

@@ -22,7 +22,7 @@ for my $server ([ 'silent', '127.0.0.1:' . $silent->sockport, qw(a b c) ], [ 'bu
 		map { qq{CREATE FOREIGN TABLE $_ ("offset" bigint) SERVER lake;
 			CREATE FOREIGN TABLE ${_}_topic () INHERITS ($_) SERVER $name OPTIONS (topic '$_', feeds_parent 'true')} } @topics);
 }
-$node->safe_psql('postgres', 'SELECT bifang.start_worker()');
+start_worker($node);
 $node->wait_for_log(qr/needs server "silent" pauses/);
 peer('produce live 0 4 x');
 ok($node->poll_query_until('postgres', 'SELECT count(*) = 7 FROM ONLY live'), 'the other cluster is ingested');

@@ -229,7 +229,7 @@ $peer->modes;
 add();
 undeliverable($flush);
 add();
-$node->append_conf('postgresql.conf', "shared_preload_libraries = 'bifang_fdw'\nbifang.worker_naptime = 1\nbifang.worker_freshness = 1");
+$node->append_conf('postgresql.conf', "bifang.worker = on\nbifang.worker_naptime = 1\nbifang.worker_freshness = 1");
 $node->restart;
 ok($node->poll_query_until('other', 'SELECT count(*) = ' . ours('SELECT count(*) FROM twin') . ' FROM t'), 'the worker delivers old and new commits');
 ok($node->poll_query_until('postgres', 'SELECT count(*) = 0 FROM bifang.undelivered'), '... and the drop');

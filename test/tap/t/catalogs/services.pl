@@ -6,6 +6,7 @@ use PostgreSQL::Test::Cluster;
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Issuer;
+use Lake;
 use RestCatalog;
 use RestProfiles qw(services quirk_of);
 use StorePeer qw(start_store store_requests);

@@ -9,7 +9,7 @@ use Peer;
 
 my $dir = PostgreSQL::Test::Utils::tempdir();
 my $node = new_lake('chunks', options => "warehouse '$dir/lake'", fsync => 'off', jit => 'off', log_statement => 'none', client_min_messages => 'warning',
-	shared_preload_libraries => 'bifang_fdw', 'bifang.worker' => 'off', 'bifang.direct_load_rows' => 8000, 'bifang.thread_rows_min' => 0);
+	'bifang.direct_load_rows' => 8000, 'bifang.thread_rows_min' => 0);
 my ($session, $other) = map { open_session($node) } 1, 2;
 sub sql { my ($sql) = @_; return said($session, $sql); }
 

@@ -11,7 +11,7 @@ use Peer;
 srand($ENV{BIFANG_SEED} // 1);
 my $dir = PostgreSQL::Test::Utils::tempdir();
 my $node = new_lake('writes', options => "warehouse '$dir/lake'", fsync => 'off', jit => 'off', log_statement => 'none', client_min_messages => 'warning',
-	shared_preload_libraries => 'bifang_fdw', 'bifang.worker' => 'off', 'bifang.direct_load_rows' => 1000, 'bifang.thread_rows_min' => 0);
+	'bifang.direct_load_rows' => 1000, 'bifang.thread_rows_min' => 0);
 my $session = open_session($node);
 sub sql { my ($sql) = @_; return said($session, $sql); }
 sub pick { my @all = @_; return $all[ rand @all ]; }

@@ -9,7 +9,7 @@ use Peer;
 
 my $dir = PostgreSQL::Test::Utils::tempdir();
 my $node = new_lake('inner_blocks', options => "warehouse '$dir/lake'", fsync => 'off', log_statement => 'none', client_min_messages => 'warning',
-	shared_preload_libraries => 'bifang_fdw', 'bifang.worker' => 'off', 'bifang.enable_direct_load' => 'off');
+	'bifang.enable_direct_load' => 'off');
 my $session = open_session($node);
 sub sql { my ($sql) = @_; return said($session, $sql); }
 sub both { my ($sql) = @_; return map { sql($sql =~ s/TBL/$_/grx) =~ s/^(\w{5}):.*/$1/gmrx } qw(heap lake); }

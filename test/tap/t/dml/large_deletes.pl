@@ -5,7 +5,7 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
-my $node = new_lake('large_deletes', fsync => 'off', timezone => 'UTC', 'bifang.worker' => 'off');
+my $node = new_lake('large_deletes', fsync => 'off', timezone => 'UTC');
 
 sub sql { my ($sql) = @_; return $node->safe_psql('postgres', $sql); }
 sub digest { my ($t) = @_; return "SELECT count(*), sum(hashtext(r::text)) FROM $t r"; }

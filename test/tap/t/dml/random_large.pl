@@ -9,7 +9,7 @@ use Lake;
 use Mirrors qw(difference_query);
 
 my $dir = PostgreSQL::Test::Utils::tempdir();
-my $node = new_lake('random_large', fsync => 'off', jit => 'off', shared_preload_libraries => 'bifang_fdw', 'bifang.worker_naptime' => '1s',
+my $node = new_lake('random_large', fsync => 'off', jit => 'off', 'bifang.worker' => 'on', 'bifang.worker_naptime' => '1s',
 	'bifang.worker_launch_interval' => '1s', deadlock_timeout => '50ms', log_statement => 'none', 'bifang.direct_load_rows' => 500,
 	'bifang.thread_rows_min' => 0, options => "warehouse '$dir/lake', freshness '1'");
 

@@ -5,7 +5,7 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
-my $node = new_lake('row_locks', fsync => 'off', log_statement => 'none', shared_preload_libraries => 'bifang_fdw', 'bifang.worker_naptime' => '1s',
+my $node = new_lake('row_locks', fsync => 'off', log_statement => 'none', 'bifang.worker' => 'on', 'bifang.worker_naptime' => '1s',
 	'bifang.worker_launch_interval' => '1s', options => q{freshness '1'});
 
 sub sql { my ($sql) = @_; return $node->safe_psql('postgres', $sql); }

@@ -5,7 +5,7 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
-my $node = new_lake('variant', shared_preload_libraries => 'bifang_fdw', 'bifang.worker' => 'off', fsync => 'off', jit => 'off', client_min_messages => 'warning');
+my $node = new_lake('variant', fsync => 'off', jit => 'off', client_min_messages => 'warning');
 my $variant = q{jsonb OPTIONS (lake_type 'variant')};
 
 sub sql { return $node->safe_psql($_[1] // 'postgres', $_[0]); }

@@ -93,7 +93,8 @@ is(sql(q{SELECT count(*), count(DISTINCT w) FILTER (WHERE s = w || repeat('.', (
 
 # The worker publishes deletes though no row is added.
 sql(q{CREATE FOREIGN TABLE main (w int) SERVER lake OPTIONS (table 'p', ref 'main');
-	SELECT bifang.optimize('p'); DELETE FROM p WHERE w > 5000; ALTER SERVER lake OPTIONS (commit_age '100000'); SELECT bifang.start_worker()});
+	SELECT bifang.optimize('p'); DELETE FROM p WHERE w > 5000; ALTER SERVER lake OPTIONS (commit_age '100000')});
+start_worker($node);
 ok($node->poll_query_until('postgres', 'SELECT count(*) = 5000 FROM main'), 'the worker commits deletes');
 
 done_testing();

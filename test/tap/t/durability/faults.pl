@@ -29,8 +29,7 @@ my $root = $node->data_dir . '/bifang';
 
 $node->init;
 $node->append_conf('postgresql.conf', "fsync = on\nrecovery_init_sync_method = syncfs\nwal_writer_delay = 10s\nautovacuum = off\njit = off\n" .
-	"shared_buffers = 8MB\nlog_statement = none\nclient_min_messages = warning\nbifang.garbage_grace = 0\nbifang.tail_limit = 1kB\n" .
-	"shared_preload_libraries = bifang_fdw\nbifang.worker = off");
+	"shared_buffers = 8MB\nlog_statement = none\nclient_min_messages = warning\nbifang.garbage_grace = 0\nbifang.tail_limit = 1kB");
 start_forgetful($node, $dir);
 
 # Each change leaves its number in table done.

@@ -16,7 +16,7 @@ my $seed = $ENV{BIFANG_SEED} || 20240229;
 srand($seed);
 note "seed $seed";
 
-my $node = new_lake('soak', shared_preload_libraries => 'bifang_fdw', log_statement => 'none', shared_buffers => '8MB', jit => 'off',
+my $node = new_lake('soak', 'bifang.worker' => 'on', log_statement => 'none', shared_buffers => '8MB', jit => 'off',
 	autovacuum_naptime => 10, max_parallel_workers_per_gather => 0, 'bifang.garbage_grace' => 5,
 	map { ("bifang.worker_$_->[0]" => $_->[1]) } [ naptime => 1 ], [ launch_interval => 1 ], [ settle_age => 3 ], [ commit_age => 5 ],
 		[ roll_age => 10 ], [ optimize_age => 10 ], [ expire_age => 5 ], [ garbage_interval => 5 ], [ history => 120 ]);

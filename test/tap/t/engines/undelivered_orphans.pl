@@ -116,7 +116,7 @@ new_table($keyed);
 in_outage(q{INSERT INTO %s VALUES (1, 'new'), (4, 'd')});
 remove_orphans('.');
 theirs(q{ALTER SERVER cat OPTIONS (ADD worker 'off')});
-$node->append_conf('postgresql.conf', "shared_preload_libraries = 'bifang_fdw'\nbifang.worker_naptime = 1\nbifang.worker_freshness = 1");
+$node->append_conf('postgresql.conf', "bifang.worker = on\nbifang.worker_naptime = 1\nbifang.worker_freshness = 1");
 $node->restart;
 ok($node->poll_query_until('other', on($all), '1new 2b 3c 4d'), 'the worker withdraws and flushes by itself');
 

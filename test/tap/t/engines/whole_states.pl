@@ -7,7 +7,7 @@ use Lake;
 use Mirrors qw(allow_mirrors);
 use RestCatalog;
 
-my $node = new_lake('whole_states', fsync => 'off', shared_preload_libraries => 'bifang_fdw', 'bifang.worker_naptime' => '1s',
+my $node = new_lake('whole_states', fsync => 'off', 'bifang.worker' => 'on', 'bifang.worker_naptime' => '1s',
 	'bifang.worker_launch_interval' => '1s', 'bifang.job_size_max' => '1kB', options => q{worker 'off'});
 allow_mirrors($node);
 $node->restart;

@@ -3,6 +3,7 @@ use strict;
 use warnings;
 use PostgreSQL::Test::Utils;
 use Test::More;
+use Lake;
 use Feeds qw(start_feeds sql fed send_to rows);
 use Peer;
 
@@ -19,7 +20,7 @@ fed('a', 3, 'id int', undef, q{, value 'json', consumer_group 'lake'});
 fed('b', 2, 'id int, version int', 'id', q{, value 'json'});
 fed('short', 1, 'id int', undef, q{, value 'json'});
 send_to('short', records(0, 'oops'));
-sql('SELECT bifang.start_worker()');
+start_worker($node);
 
 # ---- ingests
 

@@ -7,7 +7,7 @@ use Test::More;
 use Feeds qw(start_feeds sql fed send_to rows becomes);
 use Peer;
 
-my ($node, $session) = start_feeds('reports', session_preload_libraries => 'bifang_fdw', client_min_messages => 'warning');
+my ($node, $session) = start_feeds('reports', client_min_messages => 'warning');
 
 # The rows and all messages of some statements.
 sub told

@@ -3,6 +3,7 @@ use strict;
 use warnings;
 use PostgreSQL::Test::Utils;
 use Test::More;
+use Lake;
 use Feeds qw(start_feeds sql fed send_to rows);
 use Peer;
 
@@ -98,7 +99,7 @@ like(sql(q{BEGIN; CREATE ROLE heir; ALTER TABLE w OWNER TO heir; GRANT INSERT ON
 
 # ---- in the background, and in a dump
 
-sql('SELECT bifang.start_worker()');
+start_worker($node);
 send_to('d', [ undef, '{"id": 6}', 1 ]);
 ok($node->poll_query_until('postgres', q{SELECT (SELECT sum(q) FROM d) = 100 AND failing ~ 'offset 2 of partition 0 .* division by zero' FROM bifang.lag WHERE table_name = 'd'}),
 	'in the background, the record holds back its partition');

@@ -180,13 +180,11 @@ is(sql(q{CREATE FOREIGN TABLE kept ("offset" bigint, partition int) SERVER k OPT
 
 $node->append_conf('postgresql.conf', "bifang.worker_naptime = 1\nbifang.worker_ingest_age = 1");
 $node->reload;
-sql('SELECT bifang.start_worker()');
+start_worker($node);
 ok($node->poll_query_until('postgres', 'SELECT count(*) = 173 FROM ONLY a'), 'the worker ingests');
 peer('produce a 2 4 x');
 ok($node->poll_query_until('postgres', 'SELECT count(*) = 177 FROM ONLY a'), 'again and again');
-$node->append_conf('postgresql.conf', 'bifang.worker = off');
-$node->reload;
-$node->poll_query_until('postgres', q{SELECT count(*) = 0 FROM pg_stat_activity WHERE backend_type ~ 'bifang.*worker'});
+stop_worker($node);
 
 # ---- another topic of that name, or a shorter one
 

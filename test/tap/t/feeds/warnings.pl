@@ -3,6 +3,7 @@ use strict;
 use warnings;
 use PostgreSQL::Test::Utils;
 use Test::More;
+use Lake;
 use Feeds qw(start_feeds sql fed send_to);
 
 my ($node, $session) = start_feeds('ingest_warnings', 'bifang.worker_naptime' => 1, 'bifang.worker_ingest_age' => 1, log_min_messages => 'error');
@@ -20,7 +21,7 @@ sub ingested
 fed('times', 1, 'at timestamptz', undef, q{, value 'json', bad_records 'skip'});
 fed('avro', 1, 'i int', undef, q{, value 'avro', value_framing 'confluent', value_schema '{"type": "record", "name": "r", "fields": [{"name": "i", "type": "int"}]}'});
 fed('keyed', 1, 'id int', 'id', q{, value 'json'});
-sql('SELECT bifang.start_worker()');
+start_worker($node);
 
 ingested('times', [ undef, '{"at": 1700000000000}' ]);
 is(shown('times'), q{}, 'good records give no warning');

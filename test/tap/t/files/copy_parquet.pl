@@ -6,7 +6,7 @@ use Test::More;
 use Lake;
 use Peer;
 
-my $node = new_lake('copy', fsync => 'off', shared_preload_libraries => 'bifang_fdw', 'bifang.worker' => 'off', client_min_messages => 'warning', timezone => 'UTC');
+my $node = new_lake('copy', fsync => 'off', client_min_messages => 'warning', timezone => 'UTC');
 my $dir = PostgreSQL::Test::Utils::tempdir();
 my $session = open_session($node);
 my $file = "'$dir/file' (FORMAT parquet)";

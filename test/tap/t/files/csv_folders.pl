@@ -8,7 +8,7 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
-my $node = new_lake('folders', fsync => 'off', 'bifang.worker' => 'off', init => [ extra => [qw(-E UTF8 --locale=C)] ]);
+my $node = new_lake('folders', fsync => 'off', init => [ extra => [qw(-E UTF8 --locale=C)] ]);
 my $dir = PostgreSQL::Test::Utils::tempdir() . '/f';
 
 # The rows, and after them the messages, but for a bare list of options (csv_layout.pl).

@@ -12,7 +12,7 @@ use Test::More;
 use Lake;
 use StorePeer qw(start_store store_requests);
 
-my $node = new_lake('flat', fsync => 'off', 'bifang.worker' => 'off', init => [ extra => [qw(-E UTF8 --locale=C)] ], timezone => 'UTC');
+my $node = new_lake('flat', fsync => 'off', init => [ extra => [qw(-E UTF8 --locale=C)] ], timezone => 'UTC');
 my $dir = PostgreSQL::Test::Utils::tempdir();
 my $url = start_store();
 

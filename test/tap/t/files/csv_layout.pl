@@ -244,6 +244,6 @@ my $bytes = said("BEGIN; CREATE FOREIGN TABLE wide () SERVER lake OPTIONS (forma
 cmp_ok(($bytes =~ /\A(\d+)/x)[0], '<', 150e6, '... in the memory of one description of the table for each');
 has(said('CREATE FOREIGN TABLE l (a numeric, b numeric(9,2)) SERVER lake; ALTER TABLE l ADD c numeric'), [ 'column "a" as a string', 'numeric(p, s)', 'column "c" as a string' ],
 	'a decimal that reaches the lake as a string gets a NOTICE');
-has(said(q{LOAD 'bifang_fdw'; CREATE TABLE m USING bifang WITH (server = 'lake') AS SELECT 1.5 AS d}), ['column "d" as a string'], '... also in CREATE TABLE AS');
+has(said(q{CREATE TABLE m USING bifang WITH (server = 'lake') AS SELECT 1.5 AS d}), ['column "d" as a string'], '... also in CREATE TABLE AS');
 is(said('CREATE FOREIGN TABLE exact (b numeric(9,2)) SERVER lake') =~ /string/x, q{}, '... and no other');
 done_testing();

@@ -130,10 +130,10 @@ ours($sync . $flush);
 
 # ---- a key that is updated on both sides of a rewrite ----
 
-# ON CONFLICT needs the preloaded library. The worker stays off, because beside it the second statement can succeed at its first try.
+# The worker stays off, because beside it the second statement can succeed at its first try.
 theirs(q{ALTER SERVER cat OPTIONS (ADD worker 'off')});
 ours(q{ALTER SERVER cat OPTIONS (ADD worker 'off')});
-$node->append_conf('postgresql.conf', "shared_preload_libraries = 'bifang_fdw'\nbifang.worker_naptime = 1\nbifang.worker_freshness = 1");
+$node->append_conf('postgresql.conf', "bifang.worker = on\nbifang.worker_naptime = 1\nbifang.worker_freshness = 1");
 $node->restart;
 $keyed =~ s/'keyed'/'met'/x;
 ours($keyed . sprintf(insert('1, 2'), 't') . "; $flush");

@@ -55,7 +55,8 @@ like(($copy->psql('postgres', $engine_commit))[2], qr/belongs[ ]to[ ]another[ ]c
 $copy->stop;
 
 my $commit_files = commit_files();
-$node->safe_psql('restored', q{ALTER FOREIGN TABLE t OPTIONS (ADD freshness '1'); SELECT bifang.start_worker()});
+$node->safe_psql('restored', q{ALTER FOREIGN TABLE t OPTIONS (ADD freshness '1')});
+start_worker($node);
 $node->poll_query_until('restored', q{SELECT failing IS NOT NULL OR unpublished_rows = 0 FROM bifang.lag WHERE table_name = 't'});
 like($node->safe_psql('restored', q{SELECT alert, failing, problem FROM bifang.lag WHERE table_name = 't'}), qr/^stopped[|][|]it[ ]is[ ]a[ ]copy/x,
 	q{the worker of a restored dump flushes, with an alert});
@@ -66,7 +67,7 @@ is($node->safe_psql('restored', 'SELECT sum(i) FROM t'), 5_000_050_000, 'so its 
 my $pointer = q{SELECT metadata_location FROM bifang.tables WHERE table_name = 't'};
 $node->safe_psql('restored', 'DELETE FROM t WHERE i = 1');
 for my $change (
-	q{SELECT bifang.flush('t')}, q{SELECT bifang.commit('t')}, q{SELECT bifang.optimize('t')}, q{SELECT bifang.expire('t', '0s', 1)}, q{LOAD 'bifang_fdw'; VACUUM t},
+	q{SELECT bifang.flush('t')}, q{SELECT bifang.commit('t')}, q{SELECT bifang.optimize('t')}, q{SELECT bifang.expire('t', '0s', 1)}, q{VACUUM t},
 	map { "BEGIN; $_" } 'ALTER FOREIGN TABLE t ALTER i TYPE text', 'ALTER FOREIGN TABLE t ADD more int', q{SELECT bifang.set_primary_key('t', 'i')},
 	q{SELECT bifang.set_property('t', 'a', 'b')}, q{SELECT bifang.set_partitioning('t', 'w')}, q{ALTER FOREIGN TABLE t OPTIONS (ADD logical_files 'branch')})
 {

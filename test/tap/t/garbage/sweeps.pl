@@ -45,7 +45,7 @@ is(scalar(() = glob "$dir/metadata/00000-*"), 0, 'and are removed, although the 
 is(sql(q{COMMIT PREPARED 'third'; SELECT sum(v) FROM busy; SELECT * FROM bifang.check('busy')}), 6, 'the flushes have lost nothing');
 
 sql(change('served') . change('unserved') . 'SELECT bifang.remove_garbage(); UPDATE bifang.garbage SET table_id = 0, bytes = NULL');
-sql('SELECT bifang.start_worker()');
+start_worker($node);
 my $settled = q{SELECT count(*) = 5 AND bool_and(waiting_since = 'infinity') AND NOT EXISTS (TABLE bifang.garbage) FROM bifang.sweep};
 becomes($settled, 'the worker removes the garbage of all tables, also what an earlier release has queued');
 is(sql(q{SELECT string_agg(table_name, ' ' ORDER BY table_name) FROM bifang.work JOIN bifang.tables USING (table_id) WHERE kind = 'sweep'}),
@@ -71,7 +71,8 @@ store_requests();
 becomes('SELECT swept_metadata = metadata_location FROM bifang.sweep JOIN bifang.tables USING (table_id) WHERE table_id = ' . id_of('served'), 'between two searches');
 is((grep { /list-type/x } store_requests()), 0, 'a sweep only writes the commit marker');
 
-sql(q{SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE backend_type LIKE 'bifang%'; ALTER SERVER s3 OPTIONS (SET store_timeout '1')});
+stop_worker($node);
+sql(q{ALTER SERVER s3 OPTIONS (SET store_timeout '1')});
 store_script('on 1000 . hang');
 my (undef, undef, $said) = outcome($node, "\\set VERBOSITY verbose\nSET client_min_messages = warning; SELECT bifang.remove_garbage()");
 is(join(q{ }, $said =~ /WARNING:\s+(\w+)/gx), '08006', 'a silent server is asked for one table only');

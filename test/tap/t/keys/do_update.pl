@@ -9,7 +9,7 @@ use Peer;
 
 my $dir = PostgreSQL::Test::Utils::tempdir();
 my $node = new_lake('do_update', options => "warehouse '$dir/lake'", fsync => 'off', jit => 'off', log_statement => 'none', client_min_messages => 'warning',
-	shared_preload_libraries => 'bifang_fdw', 'bifang.worker' => 'off', 'bifang.direct_load_rows' => 800, deadlock_timeout => '50ms');
+	'bifang.direct_load_rows' => 800, deadlock_timeout => '50ms');
 my ($session, $other) = map { open_session($node) } 1, 2;
 sub sql { my ($sql) = @_; return said($session, $sql); }
 sub of { my ($t, $sql) = @_; return $sql =~ s/TBL/$t/grx =~ s/\ LAKE/$t eq 'heap' ? q{} : ' USING bifang'/gerx; }

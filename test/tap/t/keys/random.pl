@@ -8,7 +8,7 @@ use Test::More;
 use Lake;
 
 my $here = $INC{'Lake.pm'} =~ s{/[^/]*$}{}r;
-my $node = new_lake('keys_random', fsync => 'off', shared_preload_libraries => 'bifang_fdw', 'bifang.worker_naptime' => '1s',
+my $node = new_lake('keys_random', fsync => 'off', 'bifang.worker' => 'on', 'bifang.worker_naptime' => '1s',
 	'bifang.worker_launch_interval' => '1s', deadlock_timeout => '50ms', log_statement => 'none', options => q{freshness '1'});
 
 sub sql { return $node->safe_psql('postgres', $_[0]); }

@@ -4,7 +4,7 @@ use warnings;
 use Test::More;
 use Lake;
 
-my $node = new_lake('repeats', fsync => 'off', jit => 'off', shared_preload_libraries => 'bifang_fdw', 'bifang.worker' => 'off', 'bifang.direct_load_rows' => 800);
+my $node = new_lake('repeats', fsync => 'off', jit => 'off', 'bifang.direct_load_rows' => 800);
 my $replace = 'ON CONFLICT (id) DO UPDATE SET v = excluded.v';
 
 # Returns the output and the messages. The changes are rolled back.

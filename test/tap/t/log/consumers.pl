@@ -8,8 +8,7 @@ use Lake;
 use Mirrors qw(allow_mirrors);
 use Peer;
 
-my $node = new_lake('consumers', init => [ allows_streaming => 1 ], fsync => 'off', autovacuum => 'off', client_min_messages => 'warning',
-	session_preload_libraries => 'bifang_fdw');
+my $node = new_lake('consumers', init => [ allows_streaming => 1 ], fsync => 'off', autovacuum => 'off', client_min_messages => 'warning');
 allow_mirrors($node);
 my $clock = Clock->new($node);
 my $session = open_session($node);

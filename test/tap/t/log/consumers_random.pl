@@ -9,7 +9,7 @@ use Peer;
 my $seed = $ENV{SEED} // 1;
 my $rounds = $ENV{ROUNDS} // 24;
 my $node = new_lake('consumers_random', fsync => 'off', autovacuum => 'off', client_min_messages => 'error',
-	shared_preload_libraries => 'bifang_fdw', 'bifang.worker_naptime' => '1s');
+	'bifang.worker' => 'on', 'bifang.worker_naptime' => '1s');
 my $session = open_session($node);
 
 sub sql { my ($sql) = @_; return said($session, $sql); }

@@ -37,7 +37,7 @@ sub since
 
 	for my $setting ('on', 'off')
 	{
-		my $set = "LOAD 'bifang_fdw'; SET bifang.enable_row_group_pruning = $setting; SET bifang.rescan_memory = 0;";
+		my $set = "SET bifang.enable_row_group_pruning = $setting; SET bifang.rescan_memory = 0;";
 		my $where = "FROM l WHERE came >= '$since'";
 
 		$found{$setting} = sql("$set SELECT count(*), min(id), max(id), md5(string_agg(s, '' ORDER BY id, s)) $where");
@@ -106,7 +106,7 @@ for my $what (sort keys %wrong)
 write_all(sub { $_[0] });
 
 # The tail, a closed ledger, one that was committed, one that was offloaded.
-sql("LOAD 'bifang_fdw'; SET bifang.tail_limit = '64kB'; INSERT INTO l (id, s) VALUES (50, 'tail')") for 1 .. 3;
+sql("SET bifang.tail_limit = '64kB'; INSERT INTO l (id, s) VALUES (50, 'tail')") for 1 .. 3;
 is(sql('SELECT count(*) FROM bifang.tail'), 3, 'rows in the tail');
 since($_, 'with a tail') for @middle;
 like(since($since, 'with a tail')->{on}, qr/^1003\|29\|50\|/, 'and those of the tail');

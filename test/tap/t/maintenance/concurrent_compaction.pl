@@ -58,7 +58,8 @@ sub end_compaction
 }
 
 sql(qq{CREATE SERVER s3 FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse 's3://lake/w', s3_endpoint '$url', store_timeout '600');
-	CREATE USER MAPPING FOR PUBLIC SERVER s3 OPTIONS (s3_access_key_id 'key', s3_secret_access_key 'secret'); SELECT bifang.start_worker()});
+	CREATE USER MAPPING FOR PUBLIC SERVER s3 OPTIONS (s3_access_key_id 'key', s3_secret_access_key 'secret')});
+start_worker($node);
 
 for my $case ([ 'plain', q{}, q{} ], [ 'sorted', q{, primary_key 'id'}, q{SELECT bifang.set_property('sorted', 'format-version', '3'), bifang.set_sort_order('sorted', 'n')} ])
 {
@@ -132,7 +133,8 @@ is(wrong('killed', 'main'), q{}, 'and the table is compacted and swept afterward
 # The store answers none of the five reads before the last.
 $node->append_conf('postgresql.conf', 'bifang.enable_concurrent_compaction = off');
 $node->reload;
-fill('locked', q{}, q{SELECT bifang.start_worker()});
+fill('locked', q{}, q{});
+start_worker($node);
 store_script('on 5 ^GET.*/locked/data/ gather');
 sql(q{ALTER FOREIGN TABLE locked OPTIONS (SET worker 'on')});
 is(end_compaction('locked') . wrong('locked', 'main'), '790|', 'it works under the lock too, and reads its inputs at once');

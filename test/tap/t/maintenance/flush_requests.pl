@@ -34,7 +34,8 @@ sql(qq{CREATE SERVER s3 FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse 's3:/
 	CREATE FOREIGN TABLE small (v int) SERVER s3 OPTIONS (freshness '1', worker 'on');
 	CREATE FOREIGN TABLE keyed (id int, n int) SERVER s3
 		OPTIONS (freshness '1', worker 'on', primary_key 'id', on_conflict 'update', partition_by 'bucket(32, id)');
-	SELECT bifang.remove_garbage(); SELECT bifang.start_worker()});
+	SELECT bifang.remove_garbage()});
+start_worker($node);
 
 # The store answers these uploads together, so uploads in series would never end.
 flush_of('small', 'INSERT INTO small VALUES (1)');
@@ -68,7 +69,8 @@ is(sql('SELECT sum(v) FROM small'), 6, 'kill -9 loses none of them');
 
 $node->append_conf('postgresql.conf', 'bifang.enable_background_uploads = off');
 $node->reload;
-sql(q{SELECT bifang.flush('small'); SELECT bifang.start_worker()});
+sql(q{SELECT bifang.flush('small')});
+start_worker($node);
 like(flush_of('small', 'INSERT INTO small VALUES (4)'), qr/DELETE/x, 'without the setting, intermediate metadata is uploaded');
 is(on_main('SELECT sum(v) FROM small') . sql(q{SELECT * FROM bifang.check('small'); SELECT * FROM bifang.check('keyed')}), 10, 'the tables are whole');
 

@@ -62,7 +62,7 @@ like((outcome($node, 'ALTER FOREIGN TABLE mirrored OPTIONS (' . keep('1 day') . 
 sql(q{DROP FOREIGN TABLE mirrored});
 
 sql(q{BEGIN; SELECT FROM cut WHERE age = 99 FOR SHARE; PREPARE TRANSACTION 'holds'});
-sql(q{SELECT bifang.start_worker()});
+start_worker($node);
 becomes(q{SELECT error ~ 'lock timeout' } . work('cut'), 'the job does not wait long for a locked row');
 sql(q{COMMIT PREPARED 'holds'});
 

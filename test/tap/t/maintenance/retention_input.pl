@@ -22,7 +22,7 @@ is(join(q{ }, grep { sqlstate("ALTER FOREIGN TABLE aged OPTIONS (SET retention '
 is(sqlstate(q{SET check_function_bodies = off; SET row_security = off; SET search_path = '';} . create('public.restored', '6M') =~ s/OPTIONS[ ][(]\K/namespace 'public', "table" 'restored', /rx
 	  . q{; RESET ALL; ALTER FOREIGN TABLE restored OPTIONS (ADD freshness '5')}), 'accepted', 'a dump restores its age, and other options can change');
 
-sql(q{SELECT bifang.start_worker()});
+start_worker($node);
 my $tables = 0;
 
 # The rows that stay of three that are 0, 1 and 5 hours old in that zone. Writes to another table keep the worker from leaving.
@@ -49,7 +49,8 @@ ok($node->poll_query_until('postgres', "SELECT count(*) = 0 FROM pg_stat_activit
 is(survivors('America/Denver'), '0 1', "which take the server's new zone");
 
 sql(q{ALTER DATABASE postgres SET timezone = 'Asia/Shanghai'; CREATE FOREIGN TABLE instants (ts timestamptz, id int) SERVER lake; INSERT INTO instants SELECT now() - h * interval '1 hour', h FROM unnest('{0,1,5}'::int[]) h;
-	DROP FOREIGN TABLE instants;} . create('instants', '2 hours') . q{; SELECT bifang.start_worker()});
+	DROP FOREIGN TABLE instants;} . create('instants', '2 hours') . q{});
+start_worker($node);
 $node->poll_query_until('postgres', 'SELECT count(*) < 3 FROM instants');
 is(sql('SELECT id FROM instants ORDER BY 1'), "0\n1", 'instants of the lake that are declared without a zone count in UTC');
 

@@ -6,7 +6,7 @@ use Test::More;
 use Lake;
 
 my $dir = PostgreSQL::Test::Utils::tempdir();
-my $node = new_lake('vacuum', options => "warehouse '$dir/lake'", fsync => 'off', autovacuum => 'off', shared_preload_libraries => 'bifang_fdw', 'bifang.worker' => 'off');
+my $node = new_lake('vacuum', options => "warehouse '$dir/lake'", fsync => 'off', autovacuum => 'off');
 
 sub sql { my ($sql) = @_; return $node->safe_psql('postgres', $sql); }
 sub snapshots { my ($table) = @_; return sql("SELECT count(*) FROM bifang.snapshots('$table')"); }

@@ -31,7 +31,6 @@ my %identities = $issuer->environment;
 local @ENV{ keys %identities } = values %identities;
 $node->init;
 allow_mirrors($node);
-$node->append_conf('postgresql.conf', "shared_preload_libraries = bifang_fdw\nbifang.worker = off");
 $node->start;
 peer(map { "create $_ 1" } qw(clicks order_states orders payments shipments subscribers vehicles));
 

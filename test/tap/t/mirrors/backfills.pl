@@ -8,7 +8,7 @@ use Mirrors qw(source_of contents_query await_following);
 use Peer;
 
 my %settings = (fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none', wal_writer_delay => '5ms');
-my $lake = new_lake('backfills', %settings, shared_preload_libraries => 'bifang_fdw', 'bifang.worker' => 'off', 'bifang.worker_naptime' => 1, 'bifang.worker_launch_interval' => 1);
+my $lake = new_lake('backfills', %settings, 'bifang.worker_naptime' => 1, 'bifang.worker_launch_interval' => 1);
 my ($source, $arguments) = source_of($lake, 'remote', %settings);
 my ($here, $there) = map { open_session($_) } $lake, $source;
 

@@ -10,7 +10,7 @@ use Mirrors qw(allow_mirrors source_of await_following);
 use Peer;
 
 my $lake = new_lake('checks', fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none', client_min_messages => 'error',
-	shared_preload_libraries => 'bifang_fdw', 'bifang.worker_naptime' => 1, 'bifang.worker_launch_interval' => 1);
+	'bifang.worker' => 'on', 'bifang.worker_naptime' => 1, 'bifang.worker_launch_interval' => 1);
 
 allow_mirrors($lake);
 $lake->restart;

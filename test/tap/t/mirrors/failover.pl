@@ -13,7 +13,7 @@ use RestCatalog;
 my $dir = PostgreSQL::Test::Utils::tempdir();
 my $catalog = RestCatalog->new(PostgreSQL::Test::Utils::tempdir());
 my $brokers = start_peer();
-my %settings = (fsync => 'off', jit => 'off', log_statement => 'none', client_min_messages => 'error', shared_preload_libraries => 'bifang_fdw', max_worker_processes => 16,
+my %settings = (fsync => 'off', jit => 'off', log_statement => 'none', client_min_messages => 'error', 'bifang.worker' => 'on', max_worker_processes => 16,
 	wal_keep_size => '256MB', 'bifang.worker_naptime' => 1, 'bifang.worker_launch_interval' => 1, 'bifang.lease_timeout' => 4);
 my $lake = new_lake('first', %settings, options => "warehouse '$dir/lake'", init => [ allows_streaming => 1 ]);
 my $n_rows = 0;

@@ -20,7 +20,7 @@ sub start
 {
 	my ($kind, %of_source) = @_;
 
-	$lake = new_lake("followers_$kind", %settings, shared_preload_libraries => 'bifang_fdw', 'bifang.worker_naptime' => 1, 'bifang.worker_launch_interval' => 1);
+	$lake = new_lake("followers_$kind", %settings, 'bifang.worker' => 'on', 'bifang.worker_naptime' => 1, 'bifang.worker_launch_interval' => 1);
 	allow_mirrors($lake);
 	$lake->restart;
 	($source, $arguments) = source_of($lake, $kind, %settings, %of_source);

@@ -126,7 +126,7 @@ sql("CREATE DOMAIN document AS jsonb; CREATE TABLE $s (id int PRIMARY KEY, doc t
 is(migrated('ALTER body TYPE document') . current(metadata()->{schemas}, 'schema-id', metadata()->{'current-schema-id'})->[2]{type}, '1|0|0variant', 'a variant stays one');
 
 mirrored();
-sql("LOAD 'bifang_fdw'; CREATE INDEX ON $m (kind); CREATE INDEX ON $m (code)");
+sql("CREATE INDEX ON $m (kind); CREATE INDEX ON $m (code)");
 is(migrated('DROP kind, ALTER code TYPE text') . join(q{ }, map { /bloom-filter-enabled[.]column[.](.*)/x } keys %{ metadata()->{properties} }), '12|0|0code',
 	'an index follows its column, or goes with it');
 

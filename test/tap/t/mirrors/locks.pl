@@ -127,7 +127,7 @@ sub caught_up
 sub failures { return sql('SELECT count(*) FROM bifang.jobs WHERE error IS NOT NULL'); }
 
 said($app, q{ALTER TABLE s ADD st text DEFAULT 'new'; BEGIN; UPDATE s SET st = 'old'});
-sql('SELECT bifang.start_worker()');
+start_worker($node);
 rounds();
 is(said($app, 'ALTER TABLE s ALTER st SET NOT NULL; COMMIT') . failures(), 0, 'a backfill delays no other mirror, and is no victim of a deadlock');
 caught_up('s');

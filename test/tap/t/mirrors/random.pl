@@ -91,7 +91,7 @@ append_to_file("$dir/$_", $SCRIPTS{$_}[0]) for keys %SCRIPTS;
 for my $kind (qw(local remote))
 {
 	srand $seed;
-	$lake = new_lake("random_$kind", %settings, shared_preload_libraries => 'bifang_fdw', 'bifang.worker_naptime' => 1, 'bifang.worker_launch_interval' => 1);
+	$lake = new_lake("random_$kind", %settings, 'bifang.worker' => 'on', 'bifang.worker_naptime' => 1, 'bifang.worker_launch_interval' => 1);
 	allow_mirrors($lake);
 	$lake->restart;
 	($source, my $arguments) = source_of($lake, $kind, %settings);

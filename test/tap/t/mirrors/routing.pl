@@ -9,7 +9,7 @@ use Mirrors qw(allow_mirrors source_of contents_query await_following);
 use Peer;
 
 my %settings = (fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none');
-my $lake = new_lake('routing', %settings, shared_preload_libraries => 'bifang_fdw', 'bifang.worker_naptime' => 1, 'bifang.worker_launch_interval' => 1);
+my $lake = new_lake('routing', %settings, 'bifang.worker' => 'on', 'bifang.worker_naptime' => 1, 'bifang.worker_launch_interval' => 1);
 
 allow_mirrors($lake);
 $lake->restart;

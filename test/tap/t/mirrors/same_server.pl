@@ -7,7 +7,7 @@ use Lake;
 use Mirrors qw(allow_mirrors await_following);
 use Peer;
 
-my $node = new_lake('same_server', fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none', shared_preload_libraries => 'bifang_fdw',
+my $node = new_lake('same_server', fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none', 'bifang.worker' => 'on',
 	'bifang.worker_naptime' => 1, 'bifang.worker_launch_interval' => 1);
 
 allow_mirrors($node);

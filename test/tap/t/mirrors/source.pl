@@ -8,7 +8,7 @@ use Mirrors qw(source_of contents_query await_following);
 use Peer;
 
 my %settings = (fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none');
-my $lake = new_lake('guest', %settings, shared_preload_libraries => 'bifang_fdw', 'bifang.worker_naptime' => 1, 'bifang.worker_launch_interval' => 1);
+my $lake = new_lake('guest', %settings, 'bifang.worker' => 'on', 'bifang.worker_naptime' => 1, 'bifang.worker_launch_interval' => 1);
 my ($source, $arguments) = source_of($lake, 'remote', %settings, log_lock_waits => 'on', deadlock_timeout => '5ms');
 my $IDENTITIES = q{SELECT string_agg(relname || ':' || relreplident::text, ' ' ORDER BY relname) FROM pg_class WHERE relnamespace = 'shop'::regnamespace AND relkind = 'r'};
 

@@ -10,7 +10,7 @@ use Mirrors qw(source_of contents_query await_following);
 use Peer;
 
 my %settings = (fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none');
-my $lake = new_lake('of_standby', %settings, shared_preload_libraries => 'bifang_fdw', 'bifang.worker_naptime' => 1, 'bifang.worker_launch_interval' => 1,
+my $lake = new_lake('of_standby', %settings, 'bifang.worker' => 'on', 'bifang.worker_naptime' => 1, 'bifang.worker_launch_interval' => 1,
 	'bifang.copy_step_size' => '500kB');
 my ($primary, $arguments) = source_of($lake, 'remote', %settings);
 my $standby = PostgreSQL::Test::Cluster->new('standby', install_path => $primary->install_path);

@@ -292,7 +292,7 @@ sub leaving
 for my $each (qw(local remote))
 {
 	$kind = $each;
-	$lake = new_lake("steps_$kind", %settings, shared_preload_libraries => 'bifang_fdw', 'bifang.worker_naptime' => 1, 'bifang.worker_launch_interval' => 1,
+	$lake = new_lake("steps_$kind", %settings, 'bifang.worker' => 'on', 'bifang.worker_naptime' => 1, 'bifang.worker_launch_interval' => 1,
 		'bifang.copy_step_size' => '375kB');
 	allow_mirrors($lake);
 	$lake->restart;

@@ -185,7 +185,7 @@ sub failover
 for my $each (qw(local remote))
 {
 	$kind = $each;
-	$lake = new_lake("workers_$kind", %settings, shared_preload_libraries => 'bifang_fdw', 'bifang.worker_naptime' => 1, 'bifang.worker_launch_interval' => 1);
+	$lake = new_lake("workers_$kind", %settings, 'bifang.worker' => 'on', 'bifang.worker_naptime' => 1, 'bifang.worker_launch_interval' => 1);
 	allow_mirrors($lake);
 	$lake->restart;
 	($source, $arguments) = source_of($lake, $kind, %settings);

@@ -5,7 +5,7 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
-my $node = new_lake('answers', fsync => 'off', log_statement => 'none', shared_preload_libraries => 'bifang_fdw', 'bifang.worker' => 'off',
+my $node = new_lake('answers', fsync => 'off', log_statement => 'none',
 	cpu_operator_cost => 0.005);
 
 sub sql { my ($sql) = @_; return $node->safe_psql('postgres', $sql); }

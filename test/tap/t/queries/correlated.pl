@@ -13,7 +13,7 @@ my $n = $ENV{QUERIES} // 2000;
 my $seed = $ENV{SEED} // 1;
 my $chunk = 125;
 my $node = new_lake('correlated', jit => 'off', fsync => 'off', log_statement => 'none', restart_after_crash => 'on', max_parallel_workers_per_gather => 0,
-	shared_preload_libraries => 'bifang_fdw', 'bifang.worker' => 'off', init => [ extra => [qw(-E UTF8 --locale C.UTF-8)] ]);
+	init => [ extra => [qw(-E UTF8 --locale C.UTF-8)] ]);
 
 sub sql { my ($sql) = @_; return $node->safe_psql('postgres', "SET client_min_messages = warning; $sql"); }
 

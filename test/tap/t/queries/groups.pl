@@ -76,7 +76,7 @@ sub agree
 	my $all = join ', ', map { "\$q\$$_\$q\$" } @queries;
 
 	is(sql(<<"SQL"), q{}, $name);
-LOAD 'bifang_fdw'; SET ROLE analyst; SET work_mem = '64MB';
+SET ROLE analyst; SET work_mem = '64MB';
 CREATE TEMP TABLE twin AS SELECT query, answer('h', query) FROM unnest(ARRAY[$all]) query;
 $settings
 SELECT 'differs: ' || query FROM twin WHERE answer('l', query) IS DISTINCT FROM answer;

@@ -4,7 +4,7 @@ use warnings;
 use Test::More;
 use Lake;
 
-my $node = new_lake('guards', fsync => 'off', jit => 'off', 'bifang.worker' => 'off');
+my $node = new_lake('guards', fsync => 'off', jit => 'off');
 
 sub output_of { my ($sql) = @_; my (undef, $out, $err) = $node->psql('postgres', $sql); return $out . $err =~ s/\A.*(?=ERROR)//rsx; }
 

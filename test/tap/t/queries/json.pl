@@ -14,7 +14,7 @@ use Peer;
 
 my ($seed, $rows, $queries) = ($ENV{BIFANG_SEED} // 1, $ENV{BIFANG_ROWS} // 3000, $ENV{BIFANG_QUERIES} // 300);
 my $brokers = start_peer();
-my $node = new_lake('json', fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none', 'bifang.worker' => 'off');
+my $node = new_lake('json', fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none');
 my $dir = PostgreSQL::Test::Utils::tempdir();
 
 local $ENV{PGCLIENTENCODING} = 'UTF8';

@@ -9,7 +9,7 @@ use Lateral qw(lateral_query lateral_change);
 use Ways 'ask_in_all_ways';
 
 my $node = new_lake('lateral', jit => 'off', fsync => 'off', log_statement => 'none', max_parallel_workers_per_gather => 0, timezone => 'UTC',
-	shared_preload_libraries => 'bifang_fdw', 'bifang.worker' => 'off', 'bifang.thread_rows_min' => 500, statement_timeout => '10min',
+	'bifang.thread_rows_min' => 500, statement_timeout => '10min',
 	init => [ extra => [qw(-E UTF8 --locale C.UTF-8)] ]);
 
 sub sql { my ($sql) = @_; return $node->safe_psql('postgres', "SET client_min_messages = warning; $sql"); }

@@ -4,7 +4,7 @@ use warnings;
 use Test::More;
 use Lake;
 
-my $node = new_lake('long_numerics', fsync => 'off', jit => 'off', 'bifang.worker' => 'off');
+my $node = new_lake('long_numerics', fsync => 'off', jit => 'off');
 
 sub sql { my ($sql) = @_; return $node->safe_psql('postgres', "SET cpu_operator_cost = 0.5; SET bifang.thread_rows_min = 0; $sql"); }
 

@@ -66,7 +66,6 @@ sub agree
 	my $differing = "SELECT 'differs: ' || query FROM twin WHERE $digest('l', query) IS DISTINCT FROM answer;";
 
 	is(sql(<<"SQL"), q{}, $name);
-LOAD 'bifang_fdw';
 CREATE TEMP TABLE twin AS SELECT query, $digest('h', query) answer FROM unnest(ARRAY[$all]) query;
 $differing
 SELECT query || plan FROM twin, plan(query) WHERE plan !~ '$pattern';
@@ -99,7 +98,7 @@ agree('a window partitions by hash if no ORDER BY is in the statement', 'in_any_
 	"WITH c AS MATERIALIZED ($newest) SELECT a.id, b.n FROM c a LEFT JOIN c b ON a.id = b.id + 1",
 	"$newest AND id > (SELECT k FROM t ORDER BY k LIMIT 1)");
 like(sql(qq{SELECT plan('$_')}), qr/partitioned/x, "and in $_") for "INSERT INTO copied $newest", "CREATE TABLE made AS $newest";
-unlike(sql(qq{LOAD 'bifang_fdw'; SET bifang.stored_order = off; SELECT plan('$newest')}), qr/partitioned/x, 'unless that is switched off');
+unlike(sql(qq{SET bifang.stored_order = off; SELECT plan('$newest')}), qr/partitioned/x, 'unless that is switched off');
 agree('a large partition needs no sort, unless others share its part', 'in_any_order', $hashed,
 	map { "SELECT id, max(f) OVER w, count(*) OVER w FROM t WINDOW w AS (PARTITION BY $_)" } '99 < id', 'CASE WHEN id % 10 = 0 THEN id END');
 agree('DISTINCT ON gives the same keys', 'in_any_order', 'Vector Unique', 'SELECT DISTINCT ON (word) word, length(word) FROM t');

@@ -6,8 +6,8 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
-my $node = new_lake('reruns', fsync => 'off', jit => 'off', log_statement => 'none', restart_after_crash => 'on', shared_preload_libraries => 'bifang_fdw',
-	'bifang.worker' => 'off', init => [ extra => [qw(-E UTF8 --locale C.UTF-8)] ]);
+my $node = new_lake('reruns', fsync => 'off', jit => 'off', log_statement => 'none', restart_after_crash => 'on',
+	init => [ extra => [qw(-E UTF8 --locale C.UTF-8)] ]);
 
 sub output_of
 {

@@ -5,7 +5,7 @@ use warnings;
 use Test::More;
 use Lake;
 
-my $node = new_lake('run_constants', shared_preload_libraries => 'bifang_fdw', fsync => 'off', jit => 'off', timezone => 'UTC', 'bifang.worker' => 'off');
+my $node = new_lake('run_constants', fsync => 'off', jit => 'off', timezone => 'UTC');
 
 sub output_of { my ($sql) = @_; my (undef, $out, $err) = $node->psql('postgres', "SET app.tz = 'Asia/Tokyo'; $sql"); return $out . $err =~ s/\A.*(?=ERROR)//rsx; }
 sub plan_of { my ($query, $before) = @_; return output_of(($before // q{}) . 'EXPLAIN (ANALYZE, VERBOSE, COSTS off, TIMING off) ' . $query =~ s/@/l/grx); }

@@ -5,7 +5,7 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
-my $node = new_lake('subqueries', fsync => 'off', log_statement => 'none', jit => 'off', shared_preload_libraries => 'bifang_fdw', 'bifang.worker' => 'off');
+my $node = new_lake('subqueries', fsync => 'off', log_statement => 'none', jit => 'off');
 
 sub sql { my ($sql) = @_; return $node->safe_psql('postgres', "SET client_min_messages = warning; $sql"); }
 

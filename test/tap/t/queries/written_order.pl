@@ -4,7 +4,7 @@ use warnings;
 use Test::More;
 use Lake;
 
-my $node = new_lake('written_order', fsync => 'off', jit => 'off', 'bifang.worker' => 'off');
+my $node = new_lake('written_order', fsync => 'off', jit => 'off');
 
 sub output_of { my ($sql) = @_; return $node->safe_psql('postgres', $sql); }
 
@@ -56,7 +56,7 @@ my @cases = (
 	} 'true', $good);
 
 # In the first session, the statement itself loads the library.
-my @sessions = (q{}, map { "LOAD 'bifang_fdw'; $_" }
+my @sessions = (q{}, map { "$_" }
 	q{}, q{SET work_mem = '64kB'}, q{SET bifang.vector_aggregates = off; SET work_mem = '64kB'}, 'SET enable_hashjoin = off; SET enable_hashagg = off');
 for my $case (@cases)
 {

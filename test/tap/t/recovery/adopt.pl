@@ -147,11 +147,11 @@ my $old = fill('old');
 $old->safe_psql('postgres', 'CREATE DATABASE second');
 $old->safe_psql('second', q{CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw; CREATE FOREIGN TABLE n (i int) SERVER lake;
 	INSERT INTO n VALUES (1)});
-$old->safe_psql('second', q{LOAD 'bifang_fdw'; CREATE TABLE keyed (id int PRIMARY KEY, note text) USING bifang; INSERT INTO keyed VALUES (1, 'lake');
+$old->safe_psql('second', q{CREATE TABLE keyed (id int PRIMARY KEY, note text) USING bifang; INSERT INTO keyed VALUES (1, 'lake');
 	SELECT bifang.flush('keyed'); INSERT INTO keyed VALUES (2, 'live')});
 $old->safe_psql('postgres', 'CREATE DATABASE staging TEMPLATE second');
-$old->safe_psql('second', q{LOAD 'bifang_fdw'; CREATE TABLE later USING bifang AS SELECT 1 AS i; SELECT bifang.flush('later')});
-$old->safe_psql('second', q{LOAD 'bifang_fdw'; DROP TABLE later});
+$old->safe_psql('second', q{CREATE TABLE later USING bifang AS SELECT 1 AS i; SELECT bifang.flush('later')});
+$old->safe_psql('second', q{DROP TABLE later});
 $old->safe_psql('second', q{SELECT bifang.flush('n')});
 my $new = upgrade($old, 'new');
 refuses($new, 0);
@@ -184,7 +184,7 @@ is(join(q{}, ($new->psql('second', q{SET client_min_messages = warning; SELECT F
 like(complaint($new, "\\c second\nINSERT INTO keyed VALUES ($_, 'again')"), qr/duplicate key/, "a table made with USING bifang keeps its key $_") for 1, 2;
 is($new->safe_psql('second', q{INSERT INTO keyed VALUES (3, 'new'); UPDATE keyed SET note = 'changed' WHERE id = 1; TABLE keyed ORDER BY id}),
 	"1|changed\n2|live\n3|new", 'and its rows, and takes changes');
-is($new->safe_psql('second', q{LOAD 'bifang_fdw'; DROP TABLE keyed; SELECT to_regclass('keyed') IS NULL}), 't', 'and DROP TABLE');
+is($new->safe_psql('second', q{DROP TABLE keyed; SELECT to_regclass('keyed') IS NULL}), 't', 'and DROP TABLE');
 
 # What the old cluster had for itself is whole; what both reach is the new one's.
 $old->start;

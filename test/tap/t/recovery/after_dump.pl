@@ -9,7 +9,6 @@ use Lake;
 my $dir = PostgreSQL::Test::Utils::tempdir();
 my $node = PostgreSQL::Test::Cluster->new('after');
 $node->init;
-$node->append_conf('postgresql.conf', 'session_preload_libraries = bifang_fdw');
 $node->start;
 local $ENV{PGPORT} = $node->port;
 
@@ -107,7 +106,7 @@ sql(fresh('app', 'bifang'), q{ALTER FOREIGN TABLE t OPTIONS (ADD retention '1 da
 my $wait = q{DO $$ BEGIN FOR i IN 1 .. 1800 LOOP
 	EXIT WHEN EXISTS (SELECT FROM bifang.work w WHERE w::text ~ 'retention' AND ended_at IS NOT NULL); PERFORM pg_sleep(0.1); END LOOP; END $$;};
 my $slow = dump_of(qw(--include-foreign-data=lake app)) =~ s/^(?=COPY[ ]public[.]t[ ])/$wait\n/mrx;
-$node->append_conf('postgresql.conf', "shared_preload_libraries = bifang_fdw\nbifang.worker_naptime = 1\nmax_worker_processes = 20");
+$node->append_conf('postgresql.conf', "bifang.worker = on\nbifang.worker_naptime = 1\nmax_worker_processes = 20");
 sql('postgres', "DROP DATABASE $_") for qw(heaps cloned old);
 fresh('copy');
 $node->restart;

@@ -6,8 +6,7 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
-my $node = new_lake('drop_damaged', fsync => 'off', autovacuum => 'off', client_min_messages => 'warning', shared_preload_libraries => 'bifang_fdw',
-	'bifang.worker' => 'off');
+my $node = new_lake('drop_damaged', fsync => 'off', autovacuum => 'off', client_min_messages => 'warning');
 
 sub sql { my ($sql) = @_; return $node->safe_psql('postgres', $sql); }
 sub sweep { return sql('SET bifang.garbage_grace = 0;' . 'SELECT bifang.remove_garbage();' x 3); }

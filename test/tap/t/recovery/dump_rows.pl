@@ -11,7 +11,6 @@ my $dir = PostgreSQL::Test::Utils::tempdir();
 my $node = PostgreSQL::Test::Cluster->new('rows');
 $node->init;
 allow_mirrors($node);
-$node->append_conf('postgresql.conf', 'session_preload_libraries = bifang_fdw');
 $node->start;
 local $ENV{PGPORT} = $node->port;
 delete local $ENV{PGAPPNAME};
@@ -81,10 +80,8 @@ restores('pg_restore --clean -j 3 -n a -n z -d copy custom', 'copy');
 restores('pg_restore --clean -d shop custom', 'shop');
 restores('psql -Xq -1 -f plain shop', 'shop');
 
-# The warehouse is lost, and the library is loaded only on demand.
+# The warehouse is lost.
 rename "$dir/lake", "$dir/lost" or die "rename: $!\n";
-$node->append_conf('postgresql.conf', q{session_preload_libraries = ''});
-$node->restart;
 restores($_) for 'psql -Xq -f inserts copy', 'pg_restore -1 -d copy batches', 'pg_restore -L reversed -d copy custom', 'pg_restore -L late -d copy custom',
   'pg_restore -s -d copy custom && pg_restore -a -d copy custom', 'pg_restore -s -d copy custom && pg_restore -a --disable-triggers -L late -d copy custom',
   'pg_restore -j 4 -d copy custom';

@@ -17,7 +17,7 @@ my $node = PostgreSQL::Test::Cluster->new('primary');
 
 $node->init(allows_streaming => 1);
 allow_mirrors($node);
-$node->append_conf('postgresql.conf', "shared_preload_libraries = bifang_fdw\nbifang.worker = off\nclient_min_messages = warning");
+$node->append_conf('postgresql.conf', "client_min_messages = warning");
 $node->start;
 peer('create orders 1');
 

@@ -10,7 +10,7 @@ use Lake;
 my $warehouse = PostgreSQL::Test::Utils::tempdir();
 my $spare = PostgreSQL::Test::Utils::tempdir();
 my $owner = new_lake('owner', init => [ allows_streaming => 1 ], options => "warehouse '$warehouse'", fsync => 'off',
-	shared_preload_libraries => 'bifang_fdw', 'bifang.worker_naptime' => 1, 'bifang.lease_timeout' => 2);
+	'bifang.worker' => 'on', 'bifang.worker_naptime' => 1, 'bifang.lease_timeout' => 2);
 
 sub sql { my ($node, $text) = @_; return $node->safe_psql('postgres', $text) }
 sub error_of { my ($node, $text) = @_; return ($node->psql('postgres', $text))[2] }

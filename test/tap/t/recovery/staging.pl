@@ -9,7 +9,7 @@ use Lake;
 my $dir = PostgreSQL::Test::Utils::tempdir();
 mkdir "$dir/lake";
 my $node = new_lake('production', init => [ allows_streaming => 1 ], options => "warehouse '$dir/lake'", fsync => 'off',
-	shared_preload_libraries => 'bifang_fdw', 'bifang.lease_timeout' => 2);
+	'bifang.worker' => 'on', 'bifang.lease_timeout' => 2);
 my $write = q{INSERT INTO t (i) VALUES (1); SELECT FROM bifang.flush('t'); SELECT count(*) FROM t};
 my $states = 'SELECT state FROM bifang.leases';
 

@@ -18,7 +18,7 @@ ask_for_passwords($node);
 my $rest = RestProgram->start($node);
 my $tables = '/v1/lake/namespaces/public/tables';
 
-sub app { my ($sql) = @_; return sql("LOAD 'bifang_fdw'; SET ROLE app; $sql"); }
+sub app { my ($sql) = @_; return sql("SET ROLE app; $sql"); }
 sub load { my ($table, $role) = @_; return $rest->request(GET => "$tables/$table", login => ($role // 'root') . ':secret'); }
 sub metadata { my ($table) = @_; return decode_json(sql(qq{SELECT convert_from(answer, 'UTF8') FROM bifang.rest_request('lake', 'loadTable', '{"namespace": ["public"], "table": "$table"}', NULL)}))->{metadata}; }
 sub fields { my ($m) = @_; return map { @{ $_->{fields} } } grep { $_->{'schema-id'} == $m->{'current-schema-id'} } @{ $m->{schemas} }; }

@@ -8,7 +8,7 @@ use Peer;
 use RestProgram;
 
 need_rest_program();
-my $node = new_lake('served_mirrors', fsync => 'off', shared_preload_libraries => 'bifang_fdw', 'bifang.worker_naptime' => 1,
+my $node = new_lake('served_mirrors', fsync => 'off', 'bifang.worker' => 'on', 'bifang.worker_naptime' => 1,
 	'bifang.worker_launch_interval' => 1, 'bifang.copy_step_size' => '375kB');
 
 sub sql { return $node->safe_psql('postgres', $_[0]) }

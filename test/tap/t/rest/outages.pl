@@ -7,7 +7,7 @@ use Mirrors qw(source_of await_following);
 use Peer;
 
 my $brokers = start_peer();
-my $node = new_lake('outages', fsync => 'off', shared_preload_libraries => 'bifang_fdw', 'bifang.worker_naptime' => 1, 'bifang.worker_launch_interval' => 1);
+my $node = new_lake('outages', fsync => 'off', 'bifang.worker' => 'on', 'bifang.worker_naptime' => 1, 'bifang.worker_launch_interval' => 1);
 my ($source, $arguments) = source_of($node, 'remote', fsync => 'off');
 my @frozen;
 

@@ -188,10 +188,10 @@ sql('DROP VIEW on_k');
 drop('m.k');
 create('m.k', 'id');
 is(sql('SET ROLE guest; SELECT count(*) FROM m.k'), 0, 'grants outlast a drop and create');
-sql(q{LOAD 'bifang_fdw'; DROP TABLE m.k});
+sql(q{DROP TABLE m.k});
 is(ask(tableExists => at('m.k'))->{status}, 404, 'DROP TABLE drops the lake table of an automatic table');
 
-sql(q{LOAD 'bifang_fdw'; SET ROLE engine; CREATE TABLE m.u (id bigint PRIMARY KEY, j jsonb) USING bifang});
+sql(q{SET ROLE engine; CREATE TABLE m.u (id bigint PRIMARY KEY, j jsonb) USING bifang});
 for my $run (1, 2)
 {
 	drop('m.u');

@@ -8,7 +8,7 @@ use Lake;
 use StorePeer qw(start_store store_script store_requests);
 
 my $url = start_store();
-my $node = new_lake('vended', fsync => 'off', client_min_messages => 'warning', 'bifang.worker' => 'off');
+my $node = new_lake('vended', fsync => 'off', client_min_messages => 'warning');
 my $keys = q{s3_access_key_id 'key', s3_secret_access_key 'secret'};
 my $role = q{s3_role_arn 'arn:aws:iam::1:role/lake', s3_external_id 'outside'};
 

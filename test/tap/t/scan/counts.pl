@@ -139,7 +139,7 @@ sub refused
 	my $unknown = copy_of($of, $columns, $format, sub { $deletes{only} || $_[0] > 0 ? -1 : $_[0], $_[1] });
 	for my $setting ('on', 'off')
 	{
-		my $set = "LOAD 'bifang_fdw'; SET bifang.enable_manifest_pruning = $setting; SET bifang.enable_partition_pruning = $setting;";
+		my $set = "SET bifang.enable_manifest_pruning = $setting; SET bifang.enable_partition_pruning = $setting;";
 		is($node->safe_psql('postgres', $set . sprintf $query, $unknown), $rows, "$what: rows that nobody counted, pruning $setting");
 		is($node->safe_psql('postgres', $set . sprintf "$query WHERE $first IN (1, 3)", $unknown),
 			$node->safe_psql('postgres', sprintf "$query WHERE $first IN (1, 3)", $true), "$what: some of them, pruning $setting");

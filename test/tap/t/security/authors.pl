@@ -7,7 +7,7 @@ use Test::More;
 use Lake;
 use Mirrors qw(allow_mirrors);
 
-my $node = new_lake('authors', fsync => 'off', log_statement => 'none', shared_preload_libraries => 'bifang_fdw', 'bifang.worker' => 'off',
+my $node = new_lake('authors', fsync => 'off', log_statement => 'none',
 	'bifang.worker_naptime' => '1s', 'bifang.garbage_grace' => 0);
 my $dir = PostgreSQL::Test::Utils::tempdir();
 my $seen = 0;
@@ -97,8 +97,7 @@ only_ann(q{SELECT bifang.set_property('keyed', 'format-version', '3'); ALTER FOR
 
 sql(q{SELECT bifang.create_mirror('source', 'later', 'lake'); ALTER FOREIGN TABLE later OPTIONS (ADD freshness '1')});
 add_rows(2000);
-sql('ALTER SYSTEM SET bifang.worker = on; SELECT pg_reload_conf()');
-sql('SELECT bifang.start_worker()');
+start_worker($node);
 ok($node->poll_query_until('postgres', q{SELECT sum(rows) >= 2202 FROM bifang.table_size('later') WHERE tier = 'parquet'}), 'the worker flushes the mirror');
 ok($node->poll_query_until('postgres', q{SELECT reltuples > 1000 FROM pg_class WHERE relname = 'later'}), 'and analyzes it');
 ok($node->poll_query_until('postgres', q{SELECT count(*) = 0 FROM keyed WHERE at < now() - interval '1 day'}), 'and deletes old rows');

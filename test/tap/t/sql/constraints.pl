@@ -6,7 +6,7 @@ use Test::More;
 use Lake;
 use Peer;
 
-my $node = new_lake('constraints', fsync => 'off', shared_preload_libraries => 'bifang_fdw', 'bifang.worker' => 'off', client_min_messages => 'warning');
+my $node = new_lake('constraints', fsync => 'off', client_min_messages => 'warning');
 my ($session, $other) = map { open_session($node) } 1, 2;
 sub sql { my ($sql) = @_; return said($session, $sql); }
 

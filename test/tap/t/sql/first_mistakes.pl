@@ -7,7 +7,7 @@ use Test::More;
 use Lake;
 
 my $dir = PostgreSQL::Test::Utils::tempdir();
-my $node = new_lake('first', options => "warehouse '$dir/lake'", fsync => 'off', shared_preload_libraries => 'bifang_fdw', 'bifang.worker' => 'off',
+my $node = new_lake('first', options => "warehouse '$dir/lake'", fsync => 'off',
 	init => [ extra => [qw(-E UTF8 --locale=C)] ], timezone => 'UTC');
 my $user = getpwuid $>;
 

@@ -4,7 +4,7 @@ use warnings;
 use Test::More;
 use Lake;
 
-my $node = new_lake('indexes', fsync => 'off', shared_preload_libraries => 'bifang_fdw', 'bifang.worker' => 'off');
+my $node = new_lake('indexes', fsync => 'off');
 
 sub sql { my ($text) = @_; return $node->safe_psql('postgres', "SET client_min_messages = warning; $text") }
 sub said { my ($text) = @_; return (outcome($node, $text))[2] }

@@ -4,7 +4,7 @@ use warnings;
 use Test::More;
 use Lake;
 
-my $node = new_lake('like_heap', fsync => 'off', shared_preload_libraries => 'bifang_fdw', 'bifang.worker' => 'off');
+my $node = new_lake('like_heap', fsync => 'off');
 
 sub error_of { my ($sql) = @_; return (outcome($node, $sql))[2]; }
 

@@ -41,7 +41,7 @@ for my $statement ("REFRESH MATERIALIZED VIEW total;\nTABLE total", 'COPY (SELEC
 	like(after_waiting($to_lake, $statement), qr/ERROR:\s+40001/x, 'a statement that waited for move_to_lake is told to try again');
 	is(after_waiting($to_heap, $statement), "1000\n", 'one that waited for move_to_heap sees the rows');
 }
-sql(q{LOAD 'bifang_fdw'; CREATE TABLE one (id int) USING bifang; CREATE TABLE other (id int) USING bifang; INSERT INTO one VALUES (1); INSERT INTO other VALUES (2)});
+sql(q{CREATE TABLE one (id int) USING bifang; CREATE TABLE other (id int) USING bifang; INSERT INTO one VALUES (1); INSERT INTO other VALUES (2)});
 for my $change ('ALTER TABLE one RENAME TO third; ALTER TABLE other RENAME TO one', 'DROP TABLE one; CREATE TABLE one (id int) USING bifang')
 {
 	like(after_waiting($change, 'COPY (TABLE one) TO STDOUT'), qr/ERROR:\s+40001/x, "nor does one read the table that had the name before: $change");

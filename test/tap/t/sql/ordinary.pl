@@ -7,13 +7,10 @@ use Lake;
 use Peer;
 use StorePeer qw(start_store);
 
-my $node = new_lake('ordinary', fsync => 'off', jit => 'off', autovacuum => 'off');
+my $node = new_lake('ordinary', fsync => 'off', jit => 'off', autovacuum => 'off', client_min_messages => 'warning');
 my $dir = PostgreSQL::Test::Utils::tempdir();
 my $version = $node->safe_psql('postgres', 'SHOW server_version_num');
 
-like((outcome($node, 'CREATE TABLE early (i int) USING bifang'))[2], qr/HINT:.*shared_preload_libraries/x, 'without the library, the hint names it');
-$node->append_conf('postgresql.conf', "shared_preload_libraries = bifang_fdw\nbifang.worker = off\nclient_min_messages = warning");
-$node->restart;
 
 my ($session, $other) = map { open_session($node) } 1, 2;
 sub sql { my ($sql) = @_; return said($session, $sql); }

@@ -6,7 +6,7 @@ use Lake;
 
 my $seed = $ENV{BIFANG_SEED} // 1;
 my $cases = 8;    # for each family
-my $node = new_lake('retype_matrix', fsync => 'off', 'bifang.worker' => 'off', timezone => 'Europe/Oslo');
+my $node = new_lake('retype_matrix', fsync => 'off', timezone => 'Europe/Oslo');
 
 $node->safe_psql('postgres', <<'SQL');
 CREATE DOMAIN short AS varchar(3); CREATE DOMAIN cents AS numeric(50,2); CREATE DOMAIN seconds AS interval(0);

@@ -4,7 +4,7 @@ use warnings;
 use Test::More;
 use Lake;
 
-my $node = new_lake('rewrites', fsync => 'off', 'bifang.worker' => 'off', timezone => 'Europe/Oslo');
+my $node = new_lake('rewrites', fsync => 'off', timezone => 'Europe/Oslo');
 
 sub sql { my ($text) = @_; return $node->safe_psql('postgres', "SET client_min_messages = warning; $text") }
 sub error_of { my ($text) = @_; return (outcome($node, "SET client_min_messages = warning; $text"))[2] }
@@ -104,7 +104,7 @@ is_whole('a key of rewritten columns');
 
 make_tables(q{});
 same_as_heap('ADD c int, ADD IF NOT EXISTS c int DEFAULT 2, ALTER c SET DEFAULT 3');
-is(error_of(q{LOAD 'bifang_fdw'; ALTER TABLE lake.t ADD d int DEFAULT 1, ADD IF NOT EXISTS d int PRIMARY KEY}), q{}, 'a skipped column brings no key');
+is(error_of(q{ALTER TABLE lake.t ADD d int DEFAULT 1, ADD IF NOT EXISTS d int PRIMARY KEY}), q{}, 'a skipped column brings no key');
 is(sql('ALTER TABLE lake.t ADD s serial, ALTER s SET DEFAULT 0; SELECT count(DISTINCT s) FROM lake.t'), 48, 'the rows get the default with which their column came');
 
 # Nested values, and values that are stored as text.
@@ -338,16 +338,15 @@ my $earlier = sql(q{INSERT INTO past VALUES (1, NULL), (2, -1); SELECT FROM bifa
 sql(qq{UPDATE past SET c = 1; SELECT bifang.flush('past'); ALTER TABLE ages ALTER c SET NOT NULL, ADD CHECK (c > 0); CREATE TABLE frozen (LIKE ages INCLUDING CONSTRAINTS) PARTITION BY LIST (k);
 	CREATE FOREIGN TABLE named PARTITION OF frozen DEFAULT SERVER lake OPTIONS ("table" 'past', as_of_timestamp '$earlier')});
 sub breaking { my (@tables) = @_; return 'SELECT ' . join ', ', map { "(SELECT count(*) FROM $_ t WHERE c IS NULL), (SELECT count(*) FROM $_ t WHERE c < 0)" } @tables }
-my $prepared = q{LOAD 'bifang_fdw'; PREPARE q AS } . breaking('ages', '(TABLE past UNION ALL TABLE past)') . '; EXECUTE q;';
+my $prepared = q{PREPARE q AS } . breaking('ages', '(TABLE past UNION ALL TABLE past)') . '; EXECUTE q;';
 is(sql("$prepared SET bifang.as_of_timestamp = '$earlier'; EXECUTE q; SHOW constraint_exclusion"), "0|0|0|0\n1|1|2|2\npartition", 'a prepared query finds earlier rows that break a constraint');
 is(sql("$prepared SET bifang.changes_since = '$start'; EXECUTE q"), "0|0|0|0\n1|1|2|2", '... and such changes');
-is(sql(q{LOAD 'bifang_fdw'; SET constraint_exclusion = on;} . breaking('frozen', 'named')), '1|1|1|1', '... and so does a table with the option');
+is(sql(q{SET constraint_exclusion = on;} . breaking('frozen', 'named')), '1|1|1|1', '... and so does a table with the option');
 unlike(sql('EXPLAIN SELECT FROM ages WHERE c < 0'), qr/Foreign\ Scan/x, 'a constraint still excludes current rows');
 is(sql(q{CREATE FOREIGN TABLE wide (n bigint) SERVER lake OPTIONS (managed 'true'); INSERT INTO wide VALUES (1e12);
 	CREATE FOREIGN TABLE narrow (n int NOT NULL) SERVER lake OPTIONS ("table" 'wide', out_of_range 'null');
 	SELECT count(*) FROM (TABLE narrow UNION ALL TABLE narrow) t WHERE n IS NULL}), 2, 'NOT NULL excludes no table that reads a misfit as NULL');
-my $load_on_19 = sql('SHOW server_version_num') < 190_000 ? q{} : q{LOAD 'bifang_fdw';};
-is(sql($load_on_19 . q{CREATE FUNCTION lacks(int) RETURNS bool IMMUTABLE RETURN $1 IS NULL; SELECT count(*) FROM (SELECT lacks(n) AS b FROM narrow UNION ALL SELECT lacks(n) FROM narrow) t WHERE b}),
+is(sql(q{CREATE FUNCTION lacks(int) RETURNS bool IMMUTABLE RETURN $1 IS NULL; SELECT count(*) FROM (SELECT lacks(n) AS b FROM narrow UNION ALL SELECT lacks(n) FROM narrow) t WHERE b}),
 	2, '... also if a member of a union has the test in a function');
 is(sql(q{CREATE TABLE months (m int NOT NULL); CREATE FOREIGN TABLE later (CHECK (m = 2)) INHERITS (months) SERVER lake OPTIONS (format 'csv', location '/nowhere/2.csv', bad_records 'null');
 	SELECT count(*) FROM months WHERE m = 1}), 0, 'a check excludes such a table from a query that has no test for NULL');
@@ -363,7 +362,7 @@ for my $flush (q{}, q{SELECT FROM bifang.flush('fed')})
 	}
 }
 like(error_of('SET client_min_messages = notice; ALTER TABLE fed ALTER n TYPE numeric'), qr/will read numeric column "n" as a string/, 'plain numeric gets its notice');
-is(sql(q{LOAD 'bifang_fdw'; ALTER TABLE fed ADD u int; UPDATE fed SET u = 5; ALTER TABLE fed ADD PRIMARY KEY (u); SELECT n FROM fed WHERE u = 5}), 1, 'a column that was filled later becomes the key');
+is(sql(q{ALTER TABLE fed ADD u int; UPDATE fed SET u = 5; ALTER TABLE fed ADD PRIMARY KEY (u); SELECT n FROM fed WHERE u = 5}), 1, 'a column that was filled later becomes the key');
 is(sql('ALTER TABLE fed DROP CONSTRAINT fed_pkey; INSERT INTO fed (u) VALUES (5); SELECT count(*) FROM fed WHERE u = 5'), 2, 'a session that has not loaded the library drops the key');
 is(sql(q{ALTER TABLE fed ADD c text, ADD b bit(3)[]; UPDATE fed SET c = 'abc', b = '{101}'; ALTER TABLE fed ALTER c TYPE char(2) USING c::char(2); ALTER TABLE fed ALTER b TYPE bit(2)[] USING b::bit(2)[]; SELECT DISTINCT c, b FROM fed}),
 	'ab|{10}', 'a written cast cuts the values');

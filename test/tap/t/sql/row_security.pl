@@ -7,7 +7,7 @@ use Lake;
 use Peer;
 
 my $node = new_lake('row_security', fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none', client_min_messages => 'warning', TimeZone => 'UTC',
-	shared_preload_libraries => 'bifang_fdw', 'bifang.worker' => 'off', 'bifang.direct_load_rows' => 800, 'bifang.thread_rows_min' => 1000);
+	'bifang.direct_load_rows' => 800, 'bifang.thread_rows_min' => 1000);
 my $session = open_session($node);
 
 sub sql { my ($sql) = @_; return said($session, $sql); }

@@ -102,7 +102,7 @@ is(sql('SELECT count(s) FROM t'), 1992, 'queries work without spare shared memor
 # This is what an interrupted DROP DATABASE leaves. Workers are started in the order of the databases' rows.
 sql(q{CREATE DATABASE invalid; UPDATE pg_database SET datconnlimit = -2 WHERE datname = 'invalid'; CREATE DATABASE later});
 $node->safe_psql('later', 'CREATE EXTENSION bifang_fdw');
-$node->append_conf('postgresql.conf', "shared_preload_libraries = 'bifang_fdw'");
+$node->append_conf('postgresql.conf', "bifang.worker = on");
 $node->restart;
 ok($node->poll_query_until('postgres', q{SELECT count(DISTINCT database) = 2 FROM bifang.activity WHERE busy_seconds > 0 AND database IN ('postgres', 'later')}),
 	'valid databases get a worker');

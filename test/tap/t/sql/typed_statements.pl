@@ -6,7 +6,7 @@ use Test::More;
 use Lake;
 use Peer;
 
-my $node = new_lake('typed', fsync => 'off', shared_preload_libraries => 'bifang_fdw', 'bifang.worker' => 'off', client_min_messages => 'warning');
+my $node = new_lake('typed', fsync => 'off', client_min_messages => 'warning');
 my $dir = PostgreSQL::Test::Utils::tempdir();
 my $session = open_session($node);
 sub sql { my ($sql) = @_; return said($session, $sql); }

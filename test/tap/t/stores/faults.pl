@@ -9,8 +9,7 @@ use Test::More;
 use Lake;
 
 my $buckets = lakes_in_store();
-my $node = new_lake('primary', init => [ allows_streaming => 1 ], fsync => 'off', 'bifang.garbage_grace' => 0, 'bifang.worker' => 'off',
-	shared_preload_libraries => 'bifang_fdw');
+my $node = new_lake('primary', init => [ allows_streaming => 1 ], fsync => 'off', 'bifang.garbage_grace' => 0);
 my $same = '0 lost, 0 invented; 0 lost, 0 invented';
 
 sub sql { return $node->safe_psql('postgres', $_[0]); }

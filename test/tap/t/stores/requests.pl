@@ -7,7 +7,7 @@ use Test::More;
 use Lake;
 use StorePeer qw(start_store store_script store_requests);
 
-my $node = new_lake('requests', fsync => 'off', 'bifang.worker' => 'off', 'bifang.store_repeat_delay' => 0, 'bifang.enable_store_cache' => 'off',
+my $node = new_lake('requests', fsync => 'off', 'bifang.store_repeat_delay' => 0, 'bifang.enable_store_cache' => 'off',
 	max_parallel_workers_per_gather => 0);
 my $url = start_store();
 

@@ -10,7 +10,7 @@ use Lake;
 use Peer;
 use StorePeer qw(start_store store_script store_requests);
 
-my $node = new_lake('s3', fsync => 'off', 'bifang.worker' => 'off', 'bifang.store_repeat_delay' => 0, 'bifang.store_cache' => '8MB',
+my $node = new_lake('s3', fsync => 'off', 'bifang.store_repeat_delay' => 0, 'bifang.store_cache' => '8MB',
 	'bifang.aggregate_cache' => 0);
 my $url = start_store();
 my $cache = $node->data_dir . '/pgsql_tmp.bifang_store_cache';

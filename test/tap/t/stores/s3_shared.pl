@@ -8,7 +8,7 @@ use Lake;
 use StorePeer qw(start_store store_script store_requests);
 
 my $node = new_lake('primary', init => [ allows_streaming => 1 ], fsync => 'off',
-	'bifang.worker' => 'off', 'bifang.garbage_grace' => 0, 'bifang.enable_store_cache' => 'off');
+	'bifang.garbage_grace' => 0, 'bifang.enable_store_cache' => 'off');
 my $url = start_store();
 my $keys = "s3_access_key_id 'key', s3_secret_access_key 'secret'";
 my $query = 'SELECT count(*), sum(i), max(s) FROM %s';

@@ -6,7 +6,7 @@ use Test::More;
 use Lake;
 
 my $buckets = lakes_in_store();
-my $node = new_lake('one', shared_preload_libraries => 'bifang_fdw', fsync => 'off', wal_level => 'replica', max_wal_senders => 2, 'bifang.worker' => 'off', 'bifang.store_cache' => 0);
+my $node = new_lake('one', fsync => 'off', wal_level => 'replica', max_wal_senders => 2, 'bifang.store_cache' => 0);
 my $ask = q{SELECT pg_total_relation_size(format('%I.%I', schemaname, tablename)) FROM pg_tables WHERE tablename = 'sized'};
 
 sub sql { return $node->safe_psql('postgres', $_[0]); }

@@ -10,7 +10,7 @@ use Lake;
 
 my $buckets = lakes_in_store();
 my $data = $ENV{BIFANG_TEST_DATA};
-my $node = new_lake('one', fsync => 'off', 'bifang.garbage_grace' => 0, 'bifang.worker' => 'off');
+my $node = new_lake('one', fsync => 'off', 'bifang.garbage_grace' => 0);
 my $same = '0 lost, 0 invented; 0 lost, 0 invented';
 
 sub sql { return $node->safe_psql('postgres', $_[0]); }

@@ -4,7 +4,7 @@ use warnings;
 use Test::More;
 use Lake;
 
-my $node = new_lake('newer', fsync => 'off', shared_preload_libraries => 'bifang_fdw', 'bifang.worker' => 'off');
+my $node = new_lake('newer', fsync => 'off');
 my $reader = $node->background_psql('postgres', on_error_stop => 0);
 
 $node->safe_psql('postgres', qq{INSERT INTO t (i) VALUES (1); CREATE FOREIGN TABLE files () SERVER lake OPTIONS (format 'parquet', location '$ENV{BIFANG_TEST_DATA}/parquet/alpha.parquet')});

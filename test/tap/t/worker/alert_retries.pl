@@ -6,7 +6,7 @@ use Test::More;
 use Lake;
 use Mirrors qw(allow_mirrors);
 
-my $node = new_lake('retries', fsync => 'off', shared_preload_libraries => 'bifang_fdw', 'bifang.worker_naptime' => 1, 'bifang.worker' => 'off');
+my $node = new_lake('retries', fsync => 'off', 'bifang.worker_naptime' => 1);
 
 allow_mirrors($node);
 $node->restart;

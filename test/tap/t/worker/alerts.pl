@@ -6,7 +6,7 @@ use Test::More;
 use Lake;
 use StorePeer qw(start_store store_script);
 
-my $node = new_lake('alerts', init => [ allows_streaming => 1 ], fsync => 'off', shared_preload_libraries => 'bifang_fdw', 'bifang.worker_naptime' => 1,
+my $node = new_lake('alerts', init => [ allows_streaming => 1 ], fsync => 'off', 'bifang.worker' => 'on', 'bifang.worker_naptime' => 1,
 	'bifang.worker_freshness' => 1, 'bifang.worker_garbage_interval' => 1, 'bifang.store_repeat_delay' => 0);
 my $url = start_store();
 my $dir = PostgreSQL::Test::Utils::tempdir();

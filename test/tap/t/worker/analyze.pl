@@ -18,7 +18,7 @@ sql(qq{CREATE SERVER s3 FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse 's3:/
 	INSERT INTO far SELECT generate_series(1, 2000); INSERT INTO t (i) SELECT g % 7 FROM generate_series(1, 2000) g; INSERT INTO p (i) VALUES (1);
 	SELECT bifang.flush('far'), bifang.flush('t'), bifang.flush('p')});
 store_script('on 1000 GET.*parquet hang');
-sql('SELECT bifang.start_worker()');
+start_worker($node);
 becomes(q{SELECT count(*) = 1 FROM pg_locks WHERE relation = 'far'::regclass AND mode = 'ShareUpdateExclusiveLock'}, 'ANALYZE waits for a store');
 sql(q{SET lock_timeout = '1min'; ALTER FOREIGN TABLE far OPTIONS (ADD worker 'off')});
 my $distinct = q{FROM pg_stats WHERE tablename = 't' AND attname = 'i'};

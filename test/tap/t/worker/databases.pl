@@ -10,7 +10,7 @@ my $node = PostgreSQL::Test::Cluster->new('worker_databases');
 
 $node->init;
 $node->append_conf('postgresql.conf', "$_\n")
-	for q{shared_preload_libraries = 'bifang_fdw'}, 'bifang.worker_naptime = 1s', 'bifang.worker_launch_interval = 1s', 'bifang.worker_commit_age = 1s', 'bifang.worker_roll_age = 2s';
+	for q{bifang.worker = on}, 'bifang.worker_naptime = 1s', 'bifang.worker_launch_interval = 1s', 'bifang.worker_commit_age = 1s', 'bifang.worker_roll_age = 2s';
 $node->start;
 $node->safe_psql('postgres', 'CREATE ROLE nolog; CREATE ROLE nobody LOGIN CONNECTION LIMIT 0');
 $node->safe_psql('postgres', 'CREATE DATABASE closed CONNECTION LIMIT 0');

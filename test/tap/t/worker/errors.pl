@@ -6,7 +6,7 @@ use Test::More;
 use Lake;
 
 my $node = new_lake('worker_errors', 'bifang.garbage_grace' => 0,
-	'shared_preload_libraries' => 'bifang_fdw',
+	'bifang.worker' => 'on',
 	'bifang.worker_naptime' => '1s',
 	'bifang.worker_launch_interval' => '1s',
 	'bifang.worker_commit_age' => '1s',
@@ -87,7 +87,7 @@ my %session = ('role' => 'nobody', 'search_path' => 'public', 'default_transacti
 	'bifang.as_of_snapshot' => '1', 'bifang.as_of_timestamp' => '2020-01-01', 'bifang.ref' => 'x');
 my $c_garbage = sql("SELECT pg_get_functiondef('bifang.remove_garbage()'::regprocedure)");
 
-sql(join('; ', "LOAD 'bifang_fdw'", map { "ALTER DATABASE postgres SET $_ = '$session{$_}'" } keys %session));
+sql(join('; ', map { "ALTER DATABASE postgres SET $_ = '$session{$_}'" } keys %session));
 $ENV{PGOPTIONS} = '-c role=none -c default_transaction_read_only=off -c search_path=public';
 sql(q{CREATE OR REPLACE FUNCTION bifang.remove_garbage() RETURNS integer LANGUAGE plpgsql AS $$BEGIN
 		RAISE EXCEPTION 'as % of %, %', current_user, session_user, (SELECT string_agg(format('%s=%s', n, current_setting(n)), ' ') FROM unnest('{search_path,transaction_isolation,transaction_read_only,transaction_deferrable,

@@ -25,7 +25,7 @@ commits(6);
 my $dir = dirname(sql(q{SELECT metadata_location FROM bifang.tables WHERE foreign_table = 't'::regclass}) =~ s{^file://}{}r);
 sub lists { return scalar(() = glob "$dir/snap-*.avro $dir/../_bifang/_snap-*.avro"); }
 
-sql('SELECT bifang.start_worker()');
+start_worker($node);
 $node->poll_query_until('postgres', q{SELECT count(*) = 1 FROM bifang.work WHERE kind = 'garbage' AND failures = 0}) or die 'the worker does nothing';
 is(sql(q{SELECT count(*) FROM bifang.snapshots('t')}), '7', 'what is younger than five days stays');
 is(sql(q{SELECT count(*) FROM bifang.work WHERE kind = 'expire'}), '0', 'nothing is tried');

@@ -28,7 +28,7 @@ sub lag
 
 sub notices { my ($sql) = @_; return (outcome($node, $sql))[2]; }
 
-like(notices('CREATE FOREIGN TABLE by_hand (i int) SERVER lake'), qr/no\ background\ worker\ runs.*start_worker/sx, 'CREATE says that no worker runs');
+like(notices('CREATE FOREIGN TABLE by_hand (i int) SERVER lake'), qr/no\ background\ worker\ runs.*bifang[.]worker/sx, 'CREATE says that no worker runs');
 unlike(notices(q{CREATE FOREIGN TABLE no_worker (i int) SERVER lake OPTIONS (worker 'off')}), qr/background/x, 'unless none is wanted');
 is(lag('by_hand', 'worker') . q{, } . lag('no_worker', 'worker'), 'not running, off', 'so does bifang.lag');
 

@@ -72,10 +72,10 @@ sql("INSERT INTO t SELECT 9, g, g, (SELECT string_agg(md5(random()::text), '') F
 like((outcome($node, 'INSERT INTO t VALUES (9, -1)'))[2], qr/too far behind table public\.t: \d+ kB are not in it/, 'size counts');
 sql("SELECT bifang.commit('t')");
 limit('DROP lag_size_max, DROP lag_age_max, DROP lag_rows_max, DROP lag_action');
-like((outcome($node, "LOAD 'bifang_fdw'; SET bifang.lag_action = 'never'"))[2], qr/invalid value for parameter "bifang.lag_action"/, 'an action that there is not');
-like((outcome($node, "LOAD 'bifang_fdw'; SET ROLE pg_monitor; SET bifang.lag_rows_max = 7"))[2], qr/permission denied to set parameter/, 'limits are for superusers to set');
+like((outcome($node, "SET bifang.lag_action = 'never'"))[2], qr/invalid value for parameter "bifang.lag_action"/, 'an action that there is not');
+like((outcome($node, "SET ROLE pg_monitor; SET bifang.lag_rows_max = 7"))[2], qr/permission denied to set parameter/, 'limits are for superusers to set');
 sql('INSERT INTO t SELECT 10, g FROM generate_series(1, 20) g');
-like((outcome($node, "LOAD 'bifang_fdw'; SET bifang.lag_rows_max = 7; SET bifang.lag_action = 'error'; INSERT INTO t VALUES (10, 0)"))[2], qr/too far behind/,
+like((outcome($node, "SET bifang.lag_rows_max = 7; SET bifang.lag_action = 'error'; INSERT INTO t VALUES (10, 0)"))[2], qr/too far behind/,
 	'settings count where options do not say');
 
 # ---- waiting ----
@@ -139,17 +139,16 @@ sql('DROP FOREIGN TABLE gone');
 sql("SELECT bifang.commit('t')");
 
 # The worker makes room by itself, long before rows are old.
-sql('SELECT bifang.start_worker()');
+start_worker($node);
 outcome($node, join '', map { "INSERT INTO t SELECT 14, g FROM generate_series(1, 11) g;\n" } 1 .. 3);
 is(sql('SELECT count(*) FROM t WHERE w = 14'), '33', 'with a worker waiting ends');
-sql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE backend_type = 'bifang launcher'");
-$node->poll_query_until('postgres', "SELECT count(*) = 0 FROM pg_stat_activity WHERE backend_type LIKE 'bifang%'") or die;
+stop_worker($node);
 limit("SET lag_action 'warn', SET lag_rows_max '1'");
 sql('INSERT INTO t SELECT 15, g FROM generate_series(1, 11) g');
 sql('ALTER FOREIGN TABLE t OPTIONS (ADD worker \'true\')');
 my $hold = $node->background_psql('postgres');
 $hold->query_safe("BEGIN; LOCK TABLE bifang.iceberg_tables IN SHARE MODE");
-sql('SELECT bifang.start_worker()');
+start_worker($node);
 $node->wait_for_log(qr/WARNING:  the lake is behind table public\.t: \d+ rows are not in it/);
 pass('a worker says so in the log');
 $hold->query_safe('COMMIT');
@@ -169,7 +168,7 @@ like((outcome($node, "SET ROLE stranger; SELECT bifang.table_lag('t')"))[2], qr/
 # ---- what can't be looked at ----
 
 sql('INSERT INTO t VALUES (16, 1)');
-sql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE backend_type = 'bifang launcher'");
+stop_worker($node);
 my $metadata = sql("SELECT metadata_location FROM bifang.tables WHERE table_name = 't'") =~ s{^file://}{}r;
 rename $metadata, "$metadata.x" or die;
 is(sql("SELECT string_agg(concat_ws(' ', table_name, live_rows IS NOT NULL, problem ~ 'metadata.json'), ', ' ORDER BY table_name) FROM bifang.lag"), 'p t, t f t',

@@ -1,4 +1,4 @@
-# Background workers: what arrives as rows ends in the lake by itself; launcher and start_worker(), kill -9, restarts, databases that
+# Background workers: what arrives as rows ends in the lake by itself; the launcher, kill -9, restarts, databases that
 # come, go and are copied, jobs by hand at the same time, signals, a clock that was set back.
 use strict;
 use warnings;
@@ -52,17 +52,12 @@ sub comes_back
 
 sub worker_pid { return sql("SELECT pid FROM pg_stat_activity WHERE backend_type = 'bifang worker' AND datname = current_database()"); }
 
-# ---- not preloaded ----
+# ---- the first jobs ----
 
-is(sql($workers), '', 'nobody works unasked');
-sql('CREATE ROLE nobody LOGIN');
-like((outcome($node, 'SET ROLE nobody; SELECT bifang.start_worker()'))[2], qr/permission denied for function start_worker/, 'not for everybody');
-isnt(sql('SELECT bifang.start_worker()'), '', 'started by hand');
-becomes("SELECT count(*) = 2 FROM pg_stat_activity WHERE backend_type LIKE 'bifang%'", 'launcher and worker');
-is(sql($workers), 'bifang launcher, bifang worker postgres', 'of this database');
-my (undef, $second, $said) = outcome($node, 'SELECT bifang.start_worker() IS NULL');
-is($second, 't', 'not twice');
-like($said, qr/is already running/, 'which is said');
+is(sql($workers) =~ s/bifang launcher//r, '', 'nobody works while the worker is off');
+$node->append_conf('postgresql.conf', 'bifang.worker = on');
+$node->reload;
+becomes("SELECT ($workers) = 'bifang launcher, bifang worker postgres'", 'launcher and worker');
 
 sql(both(1, 3)) for 1 .. 10;
 becomes("SELECT count(*) = 1 FROM bifang.work WHERE kind = 'settle'", 'small transactions are settled');
@@ -114,34 +109,32 @@ becomes("SELECT count(*) = 1 FROM pg_stat_activity WHERE backend_type = 'bifang 
 becomes($in_lake, 'after kill -9 of the worker another one goes on');
 sql(both(6, 3));
 crash($node);
-is(sql($workers), '', 'a restarted server has to be asked again');
-sql('SELECT bifang.start_worker()');
-becomes($in_lake, 'and goes on where it was');
+becomes($in_lake, 'a restarted server goes on where it was');
 $pid = sql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE backend_type = 'bifang worker'");
 becomes("SELECT count(*) = 1 FROM pg_stat_activity WHERE backend_type = 'bifang worker'", 'a worker that was terminated is followed by another one');
+$pid = worker_pid();
 sql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE backend_type = 'bifang launcher'");
-becomes("SELECT count(*) = 0 FROM pg_stat_activity WHERE backend_type LIKE 'bifang%'", 'a launcher takes its worker with it');
+becomes("SELECT count(*) = 0 FROM pg_stat_activity WHERE pid = $pid", 'a launcher takes its worker with it');
+becomes("SELECT count(*) = 1 FROM pg_stat_activity WHERE backend_type = 'bifang worker'", 'and is started again');
 is(differences($node), $same, 'all rows');
 is(troubles($node), '', 'check agrees');
 
 # A server that went down with a job counts that as a failure, and waits.
+stop_worker($node);
 sql("UPDATE bifang.work SET started_at = now(), failures = 10, error = 'it did not end', ended_at = NULL WHERE kind = 'commit'");
 sql(both(7, 3));
-sql('SELECT bifang.start_worker()');
+start_worker($node);
 becomes("SELECT max(started_at) > now() - interval '30 s' FROM bifang.work WHERE kind = 'roll'", 'other jobs are done');
 $garbage = sql("SELECT started_at FROM bifang.work WHERE kind = 'garbage'");
 becomes("SELECT started_at > '$garbage'::timestamptz + interval '3 s' FROM bifang.work WHERE kind = 'garbage'", 'for a while');
 is(sql("SELECT failures || error FROM bifang.work WHERE kind = 'commit'"), '10it did not end', 'the one that took it down is not');
-sql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE backend_type = 'bifang launcher'");
-becomes("SELECT count(*) = 0 FROM pg_stat_activity WHERE backend_type LIKE 'bifang%'", 'stopped');
-sql("DELETE FROM bifang.work");
+stop_worker($node);
+sql('DELETE FROM bifang.work');
+sql('ALTER SYSTEM RESET bifang.worker');
 
-# ---- preloaded ----
+# ---- restarts ----
 
-$node->append_conf('postgresql.conf', "shared_preload_libraries = 'bifang_fdw'\n");
 $node->restart;
-becomes("SELECT count(*) = 2 FROM pg_stat_activity WHERE backend_type LIKE 'bifang%'", 'preloaded, nobody has to ask');
-is((outcome($node, 'SELECT bifang.start_worker() IS NULL'))[1], 't', 'nor can');
 becomes($in_lake, 'it goes on');
 $node->restart;
 sql(both(8, 3));
@@ -233,10 +226,8 @@ $node->stop('fast');
 unlike(slurp_file($node->logfile), qr/TRAP|PANIC/, 'nothing broke');
 # ---- no free slot ----
 
-my $full = new_lake('full', max_worker_processes => 1, max_logical_replication_workers => 0);
-like((outcome($full, 'SELECT bifang.start_worker()'))[2], qr/no background worker slot is free for this database/, 'a launcher without room for its worker says so');
+my $full = new_lake('full', 'bifang.worker' => 'on', max_worker_processes => 1, max_logical_replication_workers => 0);
 ok($full->poll_query_until('postgres', q{SELECT count(*) = 1 FROM pg_stat_activity WHERE backend_type = 'bifang launcher'}), 'the launcher has the slot');
-like((outcome($full, 'SELECT bifang.start_worker()'))[2], qr/no background worker slot is free/, 'a second call does not claim that a worker runs');
 like((outcome($full, 'SET client_min_messages = notice; CREATE FOREIGN TABLE more (i int) SERVER lake'))[2],
 	qr/no background worker runs.*Increase max_worker_processes/s, 'and CREATE FOREIGN TABLE says why none runs');
 $full->stop;

@@ -6,7 +6,7 @@ use Test::More;
 use Lake;
 use StorePeer qw(start_store store_script store_requests);
 
-my $node = new_lake('monitoring', fsync => 'off', shared_preload_libraries => 'bifang_fdw', 'bifang.worker' => 'off',
+my $node = new_lake('monitoring', fsync => 'off',
 	'bifang.worker_naptime' => 1, 'bifang.worker_freshness' => 1, 'bifang.store_repeat_delay' => 0);
 my $url = start_store();
 

@@ -11,7 +11,7 @@ use StorePeer qw(start_store store_script);
 my $rounds = $ENV{BIFANG_ROUNDS} // 2;
 my $seed = $ENV{BIFANG_SEED} // int rand 1e9;
 my $url = start_store();
-my $node = new_lake('pool_faults', shared_preload_libraries => 'bifang_fdw', fsync => 'off', jit => 'off', log_statement => 'none',
+my $node = new_lake('pool_faults', 'bifang.worker' => 'on', fsync => 'off', jit => 'off', log_statement => 'none',
 	client_min_messages => 'error', max_parallel_workers_per_gather => 0, 'bifang.garbage_grace' => 1, 'bifang.direct_load_rows' => 50, 'bifang.max_workers' => 6,
 	map { ("bifang.worker_$_" => 1) } qw(naptime launch_interval freshness settle_age roll_age compact_age expire_age garbage_interval));
 my %tables = (plain => q{lake OPTIONS (direct_load 'true'}, keyed => q{s3 OPTIONS (primary_key 'k, id'});

@@ -13,7 +13,7 @@ my $n_workers = "SELECT count(*) FROM pg_stat_activity WHERE backend_type LIKE '
 chmod 0777, $dir;
 $primary->init(allows_streaming => 1);
 $primary->append_conf('postgresql.conf', "$_\n")
-	for q{shared_preload_libraries = 'bifang_fdw'}, 'bifang.worker_naptime = 1s', 'bifang.worker_launch_interval = 1s', 'bifang.worker_commit_age = 1s',
+	for q{bifang.worker = on}, 'bifang.worker_naptime = 1s', 'bifang.worker_launch_interval = 1s', 'bifang.worker_commit_age = 1s',
 	'bifang.worker_roll_age = 2s', 'bifang.worker_garbage_interval = 2s', 'bifang.worker = off';
 $primary->start;
 $primary->safe_psql('postgres', qq{
@@ -33,7 +33,6 @@ $standby->start;
 $primary->safe_psql('postgres', 'INSERT INTO t VALUES (3)');
 $primary->wait_for_catchup($standby);
 is($standby->safe_psql('postgres', $n_workers), '0', 'no workers on a standby');
-like((outcome($standby, 'SELECT bifang.start_worker()'))[2], qr/cannot execute bifang\.start_worker\(\) during recovery/, 'nor by hand');
 $standby->promote;
 $standby->poll_query_until('postgres', "SELECT count(*) >= 2 FROM pg_stat_activity WHERE backend_type LIKE 'bifang%'") or die;
 pass('it has some once it is promoted');

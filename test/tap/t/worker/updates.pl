@@ -6,7 +6,7 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
-my $node = new_lake('worker_updates', fsync => 'off', shared_preload_libraries => 'bifang_fdw', 'bifang.worker_naptime' => '1s',
+my $node = new_lake('worker_updates', fsync => 'off', 'bifang.worker' => 'on', 'bifang.worker_naptime' => '1s',
 	'bifang.worker_launch_interval' => '1s', options => q{worker 'off', commit_age '1', optimize_age '1'});
 my $same = '0 lost, 0 invented; 0 lost, 0 invented';
 
