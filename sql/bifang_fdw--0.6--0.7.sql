@@ -38,6 +38,13 @@ UPDATE bifang.release SET version = '0.7';
 
 -- The REST catalog --------------------------------------------------------------------------------
 
+DROP EVENT TRIGGER bifang_on_declaration_start;
+DROP EVENT TRIGGER "~bifang_on_declaration_end";
+DROP FUNCTION bifang.on_declaration();
+DELETE FROM bifang.iceberg_namespace_properties WHERE property_key = 'bifang.automatic-schema';
+DELETE FROM bifang.engine_change WHERE kind <> 'h';
+COMMENT ON TABLE bifang.engine_change IS 'The foreign tables that left out a column which an engine has dropped. They get no new columns from engines.';
+
 -- Rights on the catalog tables and views ----------------------------------------------------------
 
 -- The end -----------------------------------------------------------------------------------------

@@ -977,7 +977,7 @@ CREATE TABLE bifang.engine_change (
 	new_name text
 ) USING heap;
 CREATE INDEX engine_change_table_idx ON bifang.engine_change (foreign_table);
-COMMENT ON TABLE bifang.engine_change IS 'The changes of columns that foreign tables have taken over from engines, and that ALTER TABLE may repeat.';
+COMMENT ON TABLE bifang.engine_change IS 'The foreign tables that left out a column which an engine has dropped. They get no new columns from engines.';
 REVOKE ALL ON bifang.engine_change FROM PUBLIC;
 
 CREATE TABLE bifang.suspect_commit (
@@ -1821,18 +1821,6 @@ CREATE TABLE bifang.former_name (
 ) USING heap;
 COMMENT ON TABLE bifang.former_name IS 'The foreign tables of lake tables that an engine has renamed or dropped, until another lake table takes the name.';
 REVOKE ALL ON bifang.former_name FROM PUBLIC;
-
-CREATE FUNCTION bifang.on_declaration() RETURNS event_trigger
-	LANGUAGE C AS 'MODULE_PATHNAME', 'bifang_on_declaration';
-COMMENT ON FUNCTION bifang.on_declaration() IS 'Lets a statement declare a schema or a foreign table that the REST catalog has created.';
-CREATE EVENT TRIGGER bifang_on_declaration_start ON ddl_command_start WHEN TAG IN ('CREATE SCHEMA', 'CREATE FOREIGN TABLE', 'DROP FOREIGN TABLE', 'IMPORT FOREIGN SCHEMA')
-	EXECUTE FUNCTION bifang.on_declaration();
-COMMENT ON EVENT TRIGGER bifang_on_declaration_start IS 'Hands an automatic schema or table over to the statement.';
-ALTER EVENT TRIGGER bifang_on_declaration_start ENABLE ALWAYS;
-CREATE EVENT TRIGGER "~bifang_on_declaration_end" ON ddl_command_end WHEN TAG IN ('CREATE FOREIGN TABLE', 'IMPORT FOREIGN SCHEMA')
-	EXECUTE FUNCTION bifang.on_declaration();
-COMMENT ON EVENT TRIGGER "~bifang_on_declaration_end" IS 'Gives a new foreign table the privileges of the automatic table that it replaces.';
-ALTER EVENT TRIGGER "~bifang_on_declaration_end" ENABLE ALWAYS;
 
 -- Ordinary SQL ------------------------------------------------------------------------------------
 

@@ -129,7 +129,6 @@ INSERT INTO calls VALUES
 	('on_alter_foreign_table()', '', '39P01'),
 	('on_alter_server()', '', '39P01'),
 	('on_create_foreign_table()', '', '39P01'),
-	('on_declaration()', '', '39P01'),
 	('on_drop_extension()', '', '39P01'),
 	('on_drop_server()', '', '39P01'),
 	('on_restore_command()', '', '39P01'),

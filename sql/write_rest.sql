@@ -249,7 +249,6 @@ DROP FOREIGN TABLE early, retyped, bare, later;
 
 -- A replacement without a sequence number would bring the log's rows back.
 SELECT ask('createTable', at('rc'), definition('v1', '{"properties": {"format-version": "1"}}'));
-IMPORT FOREIGN SCHEMA rc LIMIT TO (v1) FROM SERVER rc INTO rc;
 INSERT INTO v1 VALUES (1);
 CALL flush('rc:v1');
 SELECT left(failure($$SELECT ask('updateTable', at('rc:v1'),
@@ -259,7 +258,6 @@ SELECT left(failure($$SELECT ask('updateTable', at('rc:v1'),
 CALL rewrite_metadata('rc', 'v1', '', jsonb_build_object('snapshots', jsonb_build_array(head('rc:v1') || jsonb_build_object('manifest-list', head('rc:v1')->>'manifest-list' || '.lost'))));
 SELECT left(failure('TABLE v1'), 5), ask('updateTable', at('rc:v1'), property('k', 'v'));
 SELECT ask('dropTable', at('rc:v1', '{"purgeRequested": true}'));
-DROP FOREIGN TABLE v1;
 
 -- An engine's table can be imported at once, and stays its creator's.
 SET ROLE regress_rc_engine;

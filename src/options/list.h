@@ -120,8 +120,8 @@
 	  "Name of the lake table in the server's catalog.")                                           \
 	X(automatic, "automatic", BOOL, ON_TABLE, \
 	  VALUE("false"), ANYONE, LAKES, \
-	  "Marks a managed table that the REST catalog created for an engine. IMPORT can replace "     \
-	  "it, and DROP FOREIGN TABLE keeps its lake table.")                                          \
+	  "Marks a managed table that the REST catalog created for an engine. Its key follows the "    \
+	  "engine's identifier fields, and DROP FOREIGN TABLE keeps its lake table.")                  \
 	X(managed, "managed", BOOL, ON_SERVER | ON_TABLE, \
 	  VALUE("false"), ANYONE, LAKES, \
 	  "Whether the foreign table owns its lake table: DROP drops it, RENAME renames it, and "      \

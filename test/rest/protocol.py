@@ -49,7 +49,7 @@ def no_columns(engine: Any) -> None:
         "catalog.load_table('bare.t').update_schema().union_by_name(rows([]).select(['v']).schema).commit()",
         "catalog.load_table('bare.t').append(rows([(1, 2)]).select(['v']))",
     )
-    sql("IMPORT FOREIGN SCHEMA bare FROM SERVER lake INTO bare; REVOKE USAGE ON FOREIGN SERVER lake FROM engine")
+    sql("REVOKE USAGE ON FOREIGN SERVER lake FROM engine")
     check("a table gets its first column later", sql("TABLE bare.t"), [(2,)])
 
 

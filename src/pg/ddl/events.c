@@ -23,7 +23,7 @@
 
 #include "pg/catalog/restoring.h"
 #include "pg/catalog/rows/rows.h"
-#include "pg/catalog/tables/engine_changes.h"
+#include "pg/catalog/tables/subsets.h"
 #include "pg/catalog/work/feed_statements.h"
 #include "pg/ddl/columns/constraints.h"
 #include "pg/ddl/columns/retention.h"
@@ -120,7 +120,7 @@ bifang_ddl_follow_object(ObjectAccessType access, Oid class, Oid object, int col
 		bifang_name_outlive(object);
 		bifang_follow_drop(object, transaction.is_drop_table);
 		(void) bifang_restoring_end(object);
-		bifang_engine_changes_forget(object);
+		bifang_subset_forget(object);
 		warn_of_lost_feeds(object);
 		(void) bifang_feed_statements_forget(object);
 	}

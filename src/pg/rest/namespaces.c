@@ -11,7 +11,6 @@
 #include "mb/pg_wchar.h"
 #include "utils/json.h"
 
-#include "pg/ddl/tables/automatic.h"
 #include "pg/ddl/tables/lifecycle.h"
 #include "pg/rest/sql_objects.h"
 #include "pg/server/encoding.h"
@@ -31,6 +30,8 @@ bifang_rest_enter_namespace(BifangRest *r, const char *ns)
 
 /* The property that keeps a namespace that has nothing else. */
 #define EXISTS_KEY "exists"
+/* Engines neither see nor set the properties with this prefix. */
+#define OWN_PREFIX "bifang."
 
 /* Gives the namespace $2 of the catalog $1 the property EXISTS_KEY. */
 static const char keep_namespace_sql[] =
@@ -65,7 +66,7 @@ checked_key(BifangRest *r, const char *utf8)
 						   "The key of a namespace's property must be a string of at most %d "
 						   "characters, and not \"" EXISTS_KEY "\"",
 						   KEY_CHARACTERS_MAX);
-	if (strcmp(key, BIFANG_AUTOMATIC_SCHEMA) == 0)
+	if (strncmp(key, OWN_PREFIX, strlen(OWN_PREFIX)) == 0)
 		bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST, "Only PostgreSQL may set the property %s", key);
 	return key;
 }
@@ -105,7 +106,7 @@ set_properties(BifangRest *r, const char *ns, const char *member)
 /* The properties that engines see: key and value. */
 static const char properties_sql[] =
 	"SELECT property_key, property_value FROM " PROPERTIES OF_NAMESPACE
-	" AND property_key NOT IN ('" EXISTS_KEY "', '" BIFANG_AUTOMATIC_SCHEMA
+	" AND property_key <> '" EXISTS_KEY "' AND NOT starts_with(property_key, '" OWN_PREFIX
 	"') AND property_value IS NOT NULL ORDER BY 1";
 
 /* Trino creates no table in a namespace that has no location. */

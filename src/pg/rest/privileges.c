@@ -8,8 +8,7 @@
  *           on the server while only an automatic table is bound
  *   WRITE   moreover INSERT, UPDATE and DELETE, because a snapshot can do any of them
  *   ALTER   ownership of a foreign table; or USAGE on the server while no foreign table is bound,
- *           since the role could create the first one. Under the server's compatibility option,
- *           an automatic table does not count.
+ *           since the role could create the first one.
  *   DROP    ownership of a managed foreign table, or of the catalog's server; or USAGE on the
  *           server, for a table that the role has created through this catalog
  */
@@ -133,7 +132,7 @@ right_of(const BifangRest *r, const BifangLakeTable *row, const BfIceTable *ice,
 	if (relids == NIL && r->has_usage)
 		return BIFANG_REST_ALTER;
 	if (r->has_usage && list_length(relids) == 1 && bifang_is_automatic(linitial_oid(relids)))
-		best = r->server.compatibility == BF_RULES_CURRENT ? BIFANG_REST_READ : BIFANG_REST_ALTER;
+		best = BIFANG_REST_READ;
 	bifang_foreach_oid (relid, relids)
 	{
 		const BifangRestRight right = right_by_table(r, relid, ice, why);

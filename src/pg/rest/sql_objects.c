@@ -12,7 +12,6 @@
 #include "utils/fmgrprotos.h"
 
 #include "pg/catalog/key/key.h"
-#include "pg/catalog/rows/release.h"
 #include "pg/catalog/work/warnings.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/ddl/tables/automatic.h"
@@ -54,8 +53,7 @@ static bool
 can_be_schema(const char *ns)
 {
 	return strlen(ns) < NAMEDATALEN && strpbrk(ns, ".\x1f") == NULL && !IsReservedName(ns) &&
-		   strcmp(ns, "information_schema") != 0 && strcmp(ns, "bifang") != 0 &&
-		   bifang_release_is_reached(BIFANG_RELEASE_0_6);
+		   strcmp(ns, "information_schema") != 0 && strcmp(ns, "bifang") != 0;
 }
 
 Oid
@@ -74,18 +72,12 @@ bifang_rest_may_create_in(const char *ns)
 											CStringGetTextDatum("CREATE")));
 }
 
-/* Records that the schema with the OID $3 was created for the namespace $2 of the catalog $1. */
-static const char mark_schema_sql[] =
-	"INSERT INTO bifang.iceberg_namespace_properties VALUES ($1, $2, '" BIFANG_AUTOMATIC_SCHEMA
-	"', $3) ON CONFLICT (catalog_name, namespace, property_key) DO UPDATE SET property_value = $3";
-
 void
 bifang_rest_create_schema(BifangRest *r, const char *ns)
 {
-	if (can_be_schema(ns) && !OidIsValid(bifang_rest_schema_of(ns)) &&
-		bifang_rest_try(r, run_statement, psprintf("CREATE SCHEMA %s", quote_identifier(ns))))
-		(void) bifang_rest_sql(mark_schema_sql, r->catalog.name, ns,
-							   psprintf("%u", bifang_rest_schema_of(ns)), NULL);
+	if (can_be_schema(ns) && !OidIsValid(bifang_rest_schema_of(ns)))
+		(void) bifang_rest_try(r, run_statement,
+							   psprintf("CREATE SCHEMA %s", quote_identifier(ns)));
 }
 
 /* An engine that drops a namespace may create it again, and its tables then need the schema. */

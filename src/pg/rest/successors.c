@@ -10,7 +10,6 @@
 #include "utils/lsyscache.h"
 
 #include "pg/catalog/key/key.h"
-#include "pg/catalog/rows/release.h"
 #include "pg/catalog/work/warnings.h"
 #include "pg/convert/typemap.h"
 #include "pg/ddl/columns/follow.h"
@@ -165,8 +164,6 @@ bifang_rest_leave_name(BifangRest *r, const BifangRestTable *t, BifangName to)
 	const BifangName name = {t->table.row.ns, t->table.row.name};
 	const List *replaced;
 
-	if (!bifang_release_is_reached(BIFANG_RELEASE_0_6))
-		return;
 	(void) bifang_rest_sql(forget_lapsed_sql, NULL);
 	replaced = take_formers(r, name);
 	bifang_foreach_oid (relid, t->foreign_tables)
@@ -411,8 +408,6 @@ bifang_rest_take_name(BifangRest *r, BifangName name, const BifangRestTable *ren
 	const List *waiting;
 	const BifangRestTable *t;
 
-	if (!bifang_release_is_reached(BIFANG_RELEASE_0_6))
-		return;
 	bifang_foreach (Former, f, take_formers(r, name))
 		if (!bifang_name_equal(f->bound_to, name) && has_moved_on(f))
 			warn_of_views(r, f);

@@ -30,10 +30,8 @@
 #include "pg/catalog/consumers.h"
 #include "pg/catalog/key/key.h"
 #include "pg/ddl/columns/constraints.h"
-#include "pg/ddl/columns/repeated.h"
 #include "pg/ddl/columns/retype.h"
 #include "pg/ddl/columns/rewrite.h"
-#include "pg/ddl/columns/sibling.h"
 #include "pg/ddl/options/alter_branch.h"
 #include "pg/ddl/tables/comments.h"
 #include "pg/ddl/tables/primary_key.h"
@@ -680,7 +678,6 @@ bifang_on_alter_columns(PG_FUNCTION_ARGS)
 	follows = bifang_create_on_ddl;
 	if (strcmp(trigger->event, "ddl_command_start") == 0)
 	{
-		bifang_allow_repeated_changes(trigger->parsetree);
 		if (follows)
 			bifang_check_types_used(trigger->parsetree, bifang_columns_reach_lake);
 		bifang_retype_begin(trigger->parsetree,
@@ -688,17 +685,9 @@ bifang_on_alter_columns(PG_FUNCTION_ARGS)
 	}
 	else if (follows)
 	{
-		List *siblings = NIL;
-
 		bifang_foreach (BifangNotedColumns, before, bifang_columns_before(trigger->parsetree))
-		{
-			siblings =
-				lappend(siblings, bifang_sibling_note(before->relid, before->rewrite != NULL));
 			change_table(trigger->parsetree, before);
-		}
 		follow_options(trigger);
-		for (int i = 0; i < list_length(siblings); i++)
-			bifang_sibling_follow(list_nth(siblings, i));
 	}
 	PG_RETURN_NULL();
 }

@@ -17,13 +17,12 @@
 #include "iceberg/table/columns.h"
 #include "pg/catalog/feeds.h"
 #include "pg/catalog/key/key.h"
-#include "pg/catalog/rows/release.h"
-#include "pg/catalog/tables/engine_changes.h"
+#include "pg/catalog/tables/subsets.h"
 #include "pg/catalog/work/warnings.h"
 #include "pg/convert/out.h"
+#include "pg/ddl/columns/alter_locally.h"
 #include "pg/ddl/columns/follow_type.h"
 #include "pg/ddl/columns/noted.h"
-#include "pg/ddl/columns/repeated.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/ddl/tables/automatic.h"
 #include "pg/ddl/tables/comments.h"
@@ -110,24 +109,13 @@ bifang_hidden_column(Oid relid, const BfSchema *schema)
 	return NULL;
 }
 
-static bool
-was_subset(Oid relid)
-{
-	return bifang_engine_changes(relid, BIFANG_ENGINE_DROPPED_HIDDEN) != NIL;
-}
-
-static void
-record_subset(Oid relid, const char *hidden)
-{
-	if (hidden != NULL && !was_subset(relid))
-		bifang_engine_change_store(
-			(BifangEngineChange){relid, BIFANG_ENGINE_DROPPED_HIDDEN, 0, bifang_shown(hidden)});
-}
-
 void
 bifang_follow_keep_subset(Oid relid, const BfSchema *schema)
 {
-	record_subset(relid, bifang_hidden_column(relid, schema));
+	const char *hidden = bifang_hidden_column(relid, schema);
+
+	if (hidden != NULL)
+		bifang_subset_record(relid, bifang_shown(hidden));
 }
 
 /* Returns the field's write-default as SQL. `field` may be NULL. */
@@ -220,13 +208,6 @@ set_column_option(const Column *c, const char *name, const char *value)
 		alter_column(c->att->attrelid, c->att->attnum,
 					 psprintf("OPTIONS (%s %s %s)", old != NULL ? "SET" : "ADD", name,
 							  quote_literal_cstr(value)));
-}
-
-static void
-record(const Column *c, char kind, const char *new_name)
-{
-	bifang_engine_change_store((BifangEngineChange){c->att->attrelid, kind, c->att->attnum,
-													NameStr(c->att->attname), new_name});
 }
 
 typedef struct Step
@@ -325,7 +306,6 @@ drop_column(Following *f)
 		drop_key(f, c);
 	bifang_alter_locally(f->relid,
 						 psprintf("DROP COLUMN %s", quoted_column(f->relid, c->att->attnum)));
-	record(c, BIFANG_ENGINE_DROPPED, NULL);
 	f->has_dropped_key |= c->is_key;
 }
 
@@ -377,12 +357,7 @@ rename_columns(Following *f)
 		renamed = lappend(renamed, c);
 	}
 	bifang_foreach (const Column, c, renamed)
-	{
-		const char *name = unused_name(f, c->field);
-
-		bifang_rename_locally(f->relid, c->att->attnum, name);
-		record(c, BIFANG_ENGINE_RENAMED, name);
-	}
+		bifang_rename_locally(f->relid, c->att->attnum, unused_name(f, c->field));
 }
 
 static bool
@@ -406,7 +381,6 @@ add_column(Following *f, const BfField *field)
 						   field->type.kind == BF_KIND_VARIANT ? ", lake_type 'variant'" : ""));
 	c = BIFANG_NEW(Column, (Form_pg_attribute) GETSTRUCT(SearchSysCacheCopyAttName(f->relid, name)),
 				   NULL, field);
-	record(c, BIFANG_ENGINE_ADDED, NULL);
 	f->columns = lappend(f->columns, c);
 }
 
@@ -522,7 +496,7 @@ alter_columns(Following *f)
 	const char *hidden = f->before != NULL ? bifang_hidden_column(f->relid, f->before) : NULL;
 	const Oid owner = bifang_relation_owner(f->relid);
 
-	f->adds = hidden == NULL && !was_subset(f->relid) &&
+	f->adds = hidden == NULL && !bifang_subset_is_recorded(f->relid) &&
 			  (owner == GetUserId() || owner == bifang_relation_owner(bifang_main_table(&f->row)));
 	bifang_foreach (FormData_pg_attribute, att, attributes_of(f->relid))
 		pair_column(f, att);
@@ -543,15 +517,7 @@ alter_columns(Following *f)
 		follow_default(c);
 	}
 	if (hidden != NULL && bifang_hidden_column(f->relid, f->after) == NULL)
-		record_subset(f->relid, hidden);
-}
-
-/* Before the extension's update, nothing could record a change for the statement that repeats it.
- */
-static bool
-follows(Oid relid)
-{
-	return bifang_may_alter(relid) && bifang_release_is_reached(BIFANG_RELEASE_0_6);
+		bifang_subset_record(f->relid, bifang_shown(hidden));
 }
 
 void
@@ -559,7 +525,7 @@ bifang_follow_lock(Oid relid, const BfIceMetadata *before, const BfIceMetadata *
 {
 	const bool alters = before == NULL || columns_differ(before, after);
 
-	if ((!alters && !bifang_comments_differ(before, after)) || !follows(relid))
+	if ((!alters && !bifang_comments_differ(before, after)) || !bifang_may_alter(relid))
 		return;
 	LockRelationOid(relid, alters ? AccessExclusiveLock : ShareUpdateExclusiveLock);
 	if (alters)
@@ -572,7 +538,8 @@ bifang_follow_can_require(Oid relid, const BfIceMetadata *before, const BfIceMet
 	const BfSchema *schema = bf_ice_current_schema(before);
 	bool is_stricter = false;
 
-	bifang_foreach (FormData_pg_attribute, att, follows(relid) ? attributes_of(relid) : NIL)
+	bifang_foreach (FormData_pg_attribute, att,
+					bifang_may_alter(relid) ? attributes_of(relid) : NIL)
 	{
 		const BfField *old = field_at(schema, bifang_column_field(schema, att));
 		const BfField *now =
@@ -598,7 +565,7 @@ bifang_follow_columns(Oid relid, const BfIceMetadata *before, const BfIceMetadat
 		return;
 	bifang_follow_lock(relid, before, after);
 	CommandCounterIncrement();
-	if (!follows(relid) || !bifang_find_bound(relid, &f.options, &f.row))
+	if (!bifang_may_alter(relid) || !bifang_find_bound(relid, &f.options, &f.row))
 		return;
 	if (alters && before != NULL)
 		refuse_mirror(relid);
@@ -611,7 +578,7 @@ bifang_follow_columns(Oid relid, const BfIceMetadata *before, const BfIceMetadat
 void
 bifang_follow_new_comments(Oid relid, const BfIceMetadata *successor)
 {
-	if (!follows(relid))
+	if (!bifang_may_alter(relid))
 		return;
 	LockRelationOid(relid, ShareUpdateExclusiveLock);
 	bifang_comments_follow(relid, NULL, successor, false);

@@ -11,7 +11,7 @@
 #include "pg/convert/in.h"
 #include "pg/convert/out.h"
 #include "pg/convert/typemap.h"
-#include "pg/ddl/columns/repeated.h"
+#include "pg/ddl/columns/alter_locally.h"
 #include "pg/server/attempt.h"
 #include "pg/server/encoding.h"
 #include "pg/server/spi.h"

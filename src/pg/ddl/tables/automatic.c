@@ -14,7 +14,7 @@
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 
-#include "pg/catalog/tables/engine_changes.h"
+#include "pg/catalog/tables/subsets.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/ddl/tables/lifecycle.h"
 #include "pg/ddl/tables/names.h"
@@ -110,7 +110,7 @@ bifang_automatic_is_unused(Oid relid)
 void
 bifang_automatic_discard(Oid relid)
 {
-	bifang_engine_changes_forget(relid);
+	bifang_subset_forget(relid);
 	performDeletion(&(ObjectAddress){RelationRelationId, relid, 0}, DROP_RESTRICT,
 					PERFORM_DELETION_INTERNAL);
 	CommandCounterIncrement();

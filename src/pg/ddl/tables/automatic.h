@@ -1,10 +1,10 @@
 /*
  * pg/ddl/tables/automatic.h: the foreign tables that the REST catalog creates for engines.
  *
- * An automatic table is a managed table with the option "automatic". A script that declares the
- * foreign tables of an engine's lake tables itself does not expect it, so it differs in two ways:
+ * An automatic table is a managed table with the option "automatic". Its rows are the engine's, and
+ * nobody has declared it in SQL, so it differs in two ways:
  *
- *   - IMPORT FOREIGN SCHEMA and CREATE FOREIGN TABLE replace it (takeover.c).
+ *   - Its name, columns and key follow the lake table, and it goes with the lake table.
  *   - Only DROP TABLE drops its lake table. DROP FOREIGN TABLE and cascades keep the rows.
  */
 #ifndef BIFANG_PG_DDL_TABLES_AUTOMATIC_H
@@ -13,9 +13,6 @@
 #include "postgres.h"
 
 #include "pg/catalog/tables/aliases.h"
-
-/* A hidden property of a namespace. Its value is the OID of the schema that was created for it. */
-#define BIFANG_AUTOMATIC_SCHEMA "bifang.automatic-schema"
 
 extern bool bifang_is_automatic(Oid relid);
 /* Returns the relation of exactly this name, or InvalidOid. */

@@ -11,7 +11,6 @@
 #include "iceberg/commit/commit_thin.h"
 #include "iceberg/spec/shared.h"
 #include "pg/ddl/options/table_options.h"
-#include "pg/ddl/tables/automatic.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/server/lists.h"
 
@@ -60,7 +59,7 @@ bifang_column_other_user(const BifangTable *t, const BfField *field)
 {
 	bifang_foreach_oid (relid, bifang_bound_tables(&t->row))
 		if (relid != t->options.relid && shows_present(relid) &&
-			has_column(relid, t->ice->schema, field) && !bifang_automatic_is_unused(relid))
+			has_column(relid, t->ice->schema, field))
 			return relid;
 	return InvalidOid;
 }

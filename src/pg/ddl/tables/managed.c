@@ -12,7 +12,6 @@
 
 #include "pg/catalog/option/options.h"
 #include "pg/catalog/tables/walls.h"
-#include "pg/ddl/tables/automatic.h"
 #include "pg/ddl/tables/lifecycle.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/tables/restored_tables.h"
@@ -74,9 +73,7 @@ bifang_check_new_owner(Oid relid)
 		return;
 	bifang_check_catalog_owner(&o);
 	bifang_foreach_oid (other, bifang_bound_tables(&row))
-		if (other != relid && bifang_is_automatic(other))
-			bifang_stop_managing(other);
-		else if (other != relid && bifang_owns_lake_table(other))
+		if (other != relid && bifang_owns_lake_table(other))
 			ereport(ERROR, (errcode(ERRCODE_OBJECT_IN_USE),
 							errmsg("lake table %s.%s is managed by foreign table \"%s\"", row.ns,
 								   row.name, get_rel_name(other)),

@@ -171,7 +171,7 @@ $node->safe_psql('second', qq{CREATE EXTENSION bifang_fdw;
 	CREATE SERVER there FOREIGN DATA WRAPPER bifang_fdw OPTIONS (catalog 'rest', catalog_uri '@{[ $rest->url ]}', catalog_warehouse 'lake', catalog_auth 'oauth2');
 	CREATE USER MAPPING FOR PUBLIC SERVER there OPTIONS (catalog_client_id 'owner', catalog_client_secret 'secret');
 	CREATE FOREIGN TABLE sent (i int, j jsonb) SERVER there; INSERT INTO sent VALUES (8, '{}'); SELECT bifang.flush('sent')});
-sql('IMPORT FOREIGN SCHEMA public LIMIT TO (sent) FROM SERVER lake INTO public');
+sql(q{DROP FOREIGN TABLE IF EXISTS sent; IMPORT FOREIGN SCHEMA public LIMIT TO (sent) FROM SERVER lake INTO public});
 is(loaded('sent', 'i'), '8', 'another database uses the catalog as its outside catalog');
 
 $node->backup('base');

@@ -116,19 +116,12 @@ alter_as('root', 's', secret => {});
 is(join('; ', map { columns($_) } qw(s whole subset own_name theirs)), 'i integer, secret text; i integer, secret text; i integer; nr integer; i integer', 'no column leaks');
 is(alter_as('other', 's', w => {}) . ' ' . columns('s'), '200 i integer, secret text', 'a table that the role may not alter stays');
 
-# Statements that repeat the engine's change.
-app(q{CREATE TABLE r (a int, b int, c int, v text) USING bifang; INSERT INTO r VALUES (1, 2, 3, 'old')});
-alter('r', a => { type => 'long' }, b => undef, c => undef, v => { name => 'v_old' });
-alter('r', c => {}, v => { doc => 'kept' }, w => {}, x => {});
-app(q{CREATE VIEW rv AS SELECT w FROM r; ALTER TABLE r ALTER a TYPE bigint, DROP b; ALTER FOREIGN TABLE r RENAME v TO v_old;
-	ALTER TABLE r ADD v jsonb, ADD w text, ADD y text OPTIONS (column_name 'x'); ALTER TABLE r DROP c; ALTER TABLE r ADD c text});
-is(columns('r'), 'a bigint, v_old text, w text, v jsonb kept, y text, c text', 'the statements succeed, with their own types');
-is(join(' ', map { "$_->{name}$_->{id}" } fields(metadata('r'))), 'x8 w7 v6 c5 v_old4 a1', 'and leave the lake table alone');
-like(stderr_of("ALTER TABLE r $_"), qr/ERROR.*exist/x, "$_ is an error") for 'ADD v text', 'ADD a bigint', 'DROP b', 'RENAME v TO v_old';
-alter('r', m => {});
-alter('r', n => {});
-app(q{ALTER TABLE r ALTER m SET DEFAULT 'kept'; ALTER TABLE r ADD IF NOT EXISTS m text});
-like(app('INSERT INTO r (a) VALUES (2) RETURNING to_json(r)'), qr/"m":"kept","n":null/x, 'IF NOT EXISTS leaves the column as it is');
+# A statement that repeats the engine's change gets PostgreSQL's answer.
+app(q{CREATE TABLE r (a int, b int, v text) USING bifang});
+alter('r', b => undef, v => { name => 'v_old' }, w => {});
+like(stderr_of("ALTER TABLE r $_"), qr/ERROR.*exist/x, "$_ is an error") for 'ADD w jsonb', 'DROP b', 'RENAME v TO v_old';
+app('ALTER TABLE r ADD IF NOT EXISTS w text, DROP IF EXISTS b');
+is(columns('r'), 'a integer, v_old text, w text', 'and nothing changes');
 
 # Comments.
 sub comments { my ($table) = @_; my $m = metadata($table); return join '|', map { $_ // '' } $m->{properties}{comment}, map { $_->{doc} } sort { $a->{name} cmp $b->{name} } fields($m); }

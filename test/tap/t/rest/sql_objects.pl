@@ -1,4 +1,4 @@
-# A request on a namespace or a table is the SQL statement, and scripts that declare an engine's tables themselves keep working.
+# A request on a namespace or a table is the SQL statement.
 use strict;
 use warnings;
 use File::Find;
@@ -140,20 +140,20 @@ is(failure('INSERT INTO m.i VALUES (1, 1), (1, 1)'), q{}, 'the key ends with the
 drop('m.i');
 
 # Scripts that declare the tables
-create("old.$_", 'id v') for qw(a b c d);
-fill("old.$_", '1, 2') for qw(a c);
-must(createNamespace => {}, { namespace => ['shared'] });
-create('shared.a', 'id');
-like(failure('SET ROLE admin; CREATE SCHEMA IF NOT EXISTS shared; DROP FOREIGN TABLE shared.a'), qr/must[ ]be[ ]owner/x, 'CREATE SCHEMA IF NOT EXISTS takes no schema over');
-is(sql(q{SET ROLE admin; IMPORT FOREIGN SCHEMA shared FROM SERVER lake INTO shared; GRANT CREATE ON SCHEMA shared TO guest;
-	SELECT has_schema_privilege('guest', 'shared', 'CREATE')}), 't', 'but the script can use it, and grant on it');
-create('shared.b', 'id');
-is(sql(q{ALTER TABLE shared.b ALTER id SET DEFAULT 7; IMPORT FOREIGN SCHEMA shared LIMIT TO (b) FROM SERVER lake INTO shared;
-	INSERT INTO shared.b DEFAULT VALUES RETURNING id}), 7, 'IMPORT keeps a default');
-like(failure('SET ROLE guest; CREATE SCHEMA old'), qr/already[ ]exists/x, 'a role without the server takes no schema over');
-is(sql(q{SET ROLE admin; CREATE SCHEMA old; IMPORT FOREIGN SCHEMA old LIMIT TO (a) FROM SERVER lake INTO old; GRANT SELECT ON old.a TO guest;
-	CREATE FOREIGN TABLE old.b (id bigint) SERVER lake; DROP FOREIGN TABLE old.c; IMPORT FOREIGN SCHEMA old EXCEPT (a, b) FROM SERVER lake INTO old;
-	TABLE old.c; SET ROLE reader; TABLE old.a}), "1|2\n1|2", 'CREATE SCHEMA, IMPORT, CREATE FOREIGN TABLE and DROP FOREIGN TABLE work as without automatic tables');
+create("old.$_", 'id v') for qw(a b);
+sql('INSERT INTO old.a VALUES (1, 2); GRANT CREATE ON SCHEMA old TO admin');
+my $objects = q{SELECT nspowner, nspacl, c.oid, relowner, relacl FROM pg_namespace n, pg_class c WHERE nspname = 'old' AND relnamespace = n.oid ORDER BY 3};
+my $before = sql($objects);
+for my $who (qw(admin engine postgres))
+{
+	like(failure("SET ROLE $who; $_"), qr/already[ ]exists/x, "$who: $_") for 'CREATE SCHEMA old', 'CREATE FOREIGN TABLE old.a (id int, v int) SERVER lake';
+}
+isnt(failure("SET ROLE $_; IMPORT FOREIGN SCHEMA old FROM SERVER lake INTO old"), q{}, "$_ imports no table over an engine's") for qw(engine postgres);
+failure("SET ROLE admin; $_") for 'CREATE SCHEMA IF NOT EXISTS old', 'IMPORT FOREIGN SCHEMA old FROM SERVER lake INTO old';
+like(failure('SET ROLE admin; DROP FOREIGN TABLE IF EXISTS old.a'), qr/must[ ]be[ ]owner/x, "a role does not drop an engine's table");
+is(sql($objects), $before, 'and nothing changes');
+is(sql(q{SET ROLE engine; DROP FOREIGN TABLE old.a; IMPORT FOREIGN SCHEMA old LIMIT TO (a) FROM SERVER lake INTO old; GRANT SELECT ON old.a TO guest;
+	SET ROLE reader; TABLE old.a}), '1|2', 'after DROP FOREIGN TABLE, the owner declares the table itself');
 sql('CREATE VIEW on_a AS TABLE old.a');
 drop('old.a');
 create('old.a', 'v id');
@@ -161,17 +161,9 @@ fill('old.a', '4, 3');
 is(sql('TABLE on_a; SET ROLE guest; TABLE old.a'), "3|4\n3|4", 'an imported table keeps its grants and views through a drop and create');
 create('old.e', 'id');
 is(sql('INSERT INTO old.e VALUES (5); DROP SCHEMA old CASCADE; CREATE SCHEMA old; IMPORT FOREIGN SCHEMA old FROM SERVER lake INTO old; TABLE old.e') . tables('old'),
-	'5a b c d e', 'DROP SCHEMA keeps the rows of an automatic table');
+	'5a b e', 'DROP SCHEMA keeps the rows of an automatic table');
 
 sql('GRANT ALL ON SCHEMA old TO engine, admin');
-create('old.f', 'id');
-is(failure('SET ROLE admin; DROP FOREIGN TABLE IF EXISTS old.f; IMPORT FOREIGN SCHEMA old LIMIT TO (f) FROM SERVER lake INTO old'), q{}, 'DROP IF EXISTS can precede the first IMPORT');
-create('m.g', 'id! a b c');
-sql(q{INSERT INTO m.g VALUES (1, 2, 3, 4); SET ROLE admin; IMPORT FOREIGN SCHEMA m LIMIT TO (g) FROM SERVER lake INTO old});
-is(failure(q{SET ROLE admin; ALTER TABLE old.g DROP a; ALTER TABLE old.g ADD a int; ALTER TABLE old.g RENAME b TO d; ALTER TABLE old.g ALTER c TYPE text USING c || 'x'}),
-	q{}, 'an imported table changes the columns beside an automatic one');
-is(sql('SET ROLE reader; SELECT to_json(g) FROM m.g'), '{"id":1,"d":3,"c":"4x","a":null}', 'which follows');
-drop('m.g');
 
 # Drop and create
 sql(q{SET ROLE engine; CREATE FOREIGN TABLE m.k (id int, v int) SERVER lake OPTIONS (managed 'true', primary_key 'id'); GRANT SELECT ON m.k TO guest;
@@ -234,7 +226,7 @@ for my $run (1 .. 4)
 	move('m.tmp', 'm.rev');
 	sql(q{GRANT SELECT ON m.rev TO guest; CREATE FOREIGN TABLE rev (id int, v int) SERVER lake OPTIONS (namespace 'm')}) if $run == 1;
 	next if $run == 1;
-	sql('CREATE VIEW on_rev AS SELECT v FROM m.rev; IMPORT FOREIGN SCHEMA m LIMIT TO (rev) FROM SERVER lake INTO m') if $run == 2;
+	sql('CREATE VIEW on_rev AS SELECT v FROM m.rev') if $run == 2;
 	is(sql("SELECT v + 1 FROM m.backup; TABLE on_rev; TABLE rev; SET ROLE guest; SELECT c$run FROM m.rev"), "$run\n$run\n0|$run\n$run", "all names show run $run");
 	drop('m.backup');
 }
@@ -247,9 +239,6 @@ is(ask(updateTable => at('old.e'), { requirements => [], updates => [] })->{stat
 create('given.b', 'id');
 $role = 'admin';
 is(ask(updateTable => at('given.b'), { requirements => [], updates => [] })->{status}, 403, 'USAGE on the server does not write an automatic table');
-sql(q{ALTER SERVER lake OPTIONS (ADD compatibility '0.5')});
-is(alter('given.b', 'id v')->{status}, 200, 'except by the rules of release 0.5');
-sql('ALTER SERVER lake OPTIONS (DROP compatibility)');
 $role = 'engine';
 move('m.archive', 'm.kept');
 sql('CREATE VIEW on_kept AS SELECT v FROM m.kept');
@@ -257,7 +246,7 @@ create('m.archive', 'id v');
 is(sql('TABLE on_kept'), 4, 'a view on the new name keeps the renamed table');
 
 create('m.imported', 'id');
-sql('IMPORT FOREIGN SCHEMA m LIMIT TO (imported) FROM SERVER lake INTO m');
+sql('SET ROLE engine; DROP FOREIGN TABLE m.imported; IMPORT FOREIGN SCHEMA m LIMIT TO (imported) FROM SERVER lake INTO m');
 create('m.tmp', 'id');
 move('m.imported', 'm.backup');
 move('m.tmp', 'm.imported');
