@@ -100,9 +100,26 @@ may_keep_role(Oid user)
 											  GUC_ACTION_SET, false, DEBUG1, false) != 0);
 }
 
+/* Only a new login reads a new pg_hba.conf. The program's sessions begin with checkLogin. */
+static bool
+is_configuration_unchanged(const Operation *operation)
+{
+	static TimestampTz greeted_with = 0;
+
+	if (greeted_with == 0 && operation != NULL && operation->run == NULL)
+		greeted_with = PgReloadTime;
+	return greeted_with == 0 || greeted_with == PgReloadTime;
+}
+
+static bool
+may_log_in(Form_pg_authid role)
+{
+	return role->rolcanlogin && (role->rolconnlimit != 0 || role->rolsuper);
+}
+
 /* The program keeps its connections, but each request counts as a new login. */
 static void
-check_login(void)
+check_login(const Operation *operation)
 {
 	const Oid user = GetAuthenticatedUserId();
 	HeapTuple role = SearchSysCache1(AUTHOID, ObjectIdGetDatum(user));
@@ -110,8 +127,9 @@ check_login(void)
 
 	if (is_valid)
 	{
-		is_valid = ((Form_pg_authid) GETSTRUCT(role))->rolcanlogin && is_login_unchanged(role) &&
-				   !has_expired(role) && may_keep_role(user);
+		is_valid = may_log_in((Form_pg_authid) GETSTRUCT(role)) && is_login_unchanged(role) &&
+				   !has_expired(role) && may_keep_role(user) &&
+				   is_configuration_unchanged(operation);
 		ReleaseSysCache(role);
 	}
 	if (!is_valid || !DatumGetBool(DirectFunctionCall3(
@@ -358,7 +376,7 @@ answer(FunctionCallInfo fcinfo, Call call, Jsonb *parameters)
 	bool nulls[3] = {false};
 	ErrorData *error;
 
-	check_login();
+	check_login(call.operation);
 	r->arena = bifang_arena(CurrentMemoryContext, "REST request", BIFANG_ARENA_MAX_METADATA);
 	r->parameters = parameters == NULL ? NULL : parse_parameters(r->arena, parameters);
 	initStringInfo(&r->answer);

@@ -57,7 +57,8 @@ typedef struct BfiConnection
 	bool is_new; /* no waiting call has had a chance to use the connection yet */
 	/* The waiting call that has reserved this connection, during one pass over the queue. */
 	const BfiCall *claimed_by;
-	bool is_obsolete; /* close the connection as soon as it is idle */
+	int64_t expires_ms; /* when the login must be checked again, by a new connection */
+	bool is_obsolete;	/* close the connection as soon as it is idle */
 	/* Until this time, open no more connections for this login, because the server refused the last
 	 * attempt. */
 	int64_t no_more_until_ms;

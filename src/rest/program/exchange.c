@@ -243,6 +243,16 @@ write_token(BfiExchange *x, BfError *err)
 		token, x->options->token_lifetime_s);
 }
 
+static void on_token_login(void *owner);
+
+/* A pooled connection would not show that PostgreSQL refuses the login by now. */
+static void
+log_in_afresh(BfiExchange *x)
+{
+	bfi_db_pool_retire(&x->login);
+	submit(x, BFI_CALL_READ, "checkLogin", "{}", on_token_login);
+}
+
 static void
 on_token_login(void *owner)
 {
@@ -254,7 +264,7 @@ on_token_login(void *owner)
 		x->login = *x->second_login;
 		x->second_login = NULL;
 		bfi_reply_clear(&x->reply);
-		submit(x, BFI_CALL_READ, "checkLogin", "{}", on_token_login);
+		log_in_afresh(x);
 		return;
 	}
 	if (x->reply.status == 401 || (x->reply.status == 403 && x->call.login_failed))
@@ -278,8 +288,7 @@ request_token(BfiExchange *x, BfError *err)
 	BF_TRY(accept_credentials(x, &credentials, err));
 	BF_TRY(check_queue(&x->login, err));
 	x->second_login = credentials.decoded;
-	/* A pooled connection alone would not show that the password has been changed. */
-	submit(x, BFI_CALL_READ, "checkLogin", "{}", on_token_login);
+	log_in_afresh(x);
 	return BF_OK;
 }
 

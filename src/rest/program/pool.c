@@ -24,6 +24,8 @@
 #define BACK_OFF_S 1
 /* After so long without an answer, and so often, a call's host gets a trial login. */
 #define TRIAL_MS 3000
+/* PostgreSQL checks pg_hba.conf, an outside password and its limits only at a login. */
+#define LOGIN_LIFE_S 60
 /* libpq keeps the buffer of the largest body, so a connection is closed after a body this large. */
 #define KEPT_BODY_BYTES_MAX (512 * 1024)
 
@@ -133,8 +135,8 @@ bfi_db_pool_is_full(const BfApiLogin *login)
 		   (waiting.n >= options->queue_size / 2 && !bfi_db_pool_knows(login));
 }
 
-static void
-retire_login(const BfApiLogin *login)
+void
+bfi_db_pool_retire(const BfApiLogin *login)
 {
 	for (BfiConnection *c = slots; c < slots_end; c++)
 		if (is_logged_in(c) && serves(c, login))
@@ -200,7 +202,7 @@ on_refused(BfiConnection *c)
 	else
 		bfi_connection_refusal(c, &reply);
 	if (reply.status != 503)
-		retire_login(&c->login);
+		bfi_db_pool_retire(&c->login);
 	if (reply.status != 503 || is_ping || !(make_do(c) || give_up_idle()))
 		answer_waiting_calls(c, &reply);
 	bfi_reply_clear(&reply);
@@ -217,7 +219,7 @@ on_answered(BfiConnection *c)
 		c->is_obsolete = true;
 	/* The role has changed since this connection's login. A new login decides. */
 	if (call->reply->status == 401)
-		retire_login(call->login);
+		bfi_db_pool_retire(call->login);
 	if (call->reply->status == 401 && !call->logged_in_again)
 	{
 		call->logged_in_again = true;
@@ -276,7 +278,10 @@ handle(BfiConnection *c, BfiConnectionEvent event)
 	if (c == &trial.connection && event != BFI_EVENT_NONE)
 		end_trial(event == BFI_EVENT_CONNECTED);
 	else if (event == BFI_EVENT_CONNECTED)
+	{
 		c->is_new = true;
+		c->expires_ms = bfi_clock_after(BF_MIN(LOGIN_LIFE_S, options->token_lifetime_s));
+	}
 	else if (event == BFI_EVENT_REFUSED)
 		on_refused(c);
 	else if (event == BFI_EVENT_ANSWERED)
@@ -416,6 +421,13 @@ start_calls(int64_t now_ms)
 }
 
 static void
+retire_old_connections(int64_t now_ms)
+{
+	for (BfiConnection *c = slots; c < slots_end; c++)
+		c->is_obsolete |= is_logged_in(c) && !c->is_new && now_ms >= c->expires_ms;
+}
+
+static void
 close_spare_connections(int64_t now_ms)
 {
 	for (;;)
@@ -522,6 +534,7 @@ bfi_db_pool_work(void)
 
 		has_changed = false;
 		fail_late_calls(now_ms);
+		retire_old_connections(now_ms);
 		close_spare_connections(now_ms);
 		start_calls(now_ms);
 		while (finished.first != NULL)

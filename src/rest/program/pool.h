@@ -17,6 +17,8 @@ bfi_db_pool_start(BfArena *a, const BfiOptions *options, int epoll_fd, BfError *
 extern bool bfi_db_pool_is_full(const BfApiLogin *login);
 /* Has PostgreSQL accepted this login for a connection that is still open? */
 extern bool bfi_db_pool_knows(const BfApiLogin *login);
+/* Closes the connections of this login once they are idle, so that its next call logs in anew. */
+extern void bfi_db_pool_retire(const BfApiLogin *login);
 
 /* Queues a call. The call's `done` is called once, by a later bfi_db_pool_work, when its reply has
  * a status. */

@@ -87,6 +87,15 @@ is(role_of($beside, token => $token), 401, 'a program with another key refuses t
 $beside->stop;
 
 # A login that changes ---------------------------------------------------------------------------------
+sql('ALTER ROLE other CONNECTION LIMIT 0');
+is($rest->token('other:secret'), undef, 'a token needs a new login, also beside a pooled connection');
+sql('ALTER ROLE other CONNECTION LIMIT -1');
+$beside = RestProgram->start($node, '--token-lifetime=1');
+is(role_of($beside, login => 'other:secret'), 'other', 'a role has a pooled connection');
+sql('ALTER ROLE other CONNECTION LIMIT 0');
+wait_until('a connection in steady use ends', sub { role_of($beside, login => 'other:secret') ne 'other' });
+sql('ALTER ROLE other CONNECTION LIMIT -1');
+$beside->stop;
 my $outdate = q{INSERT INTO changed_logins SELECT pid FROM pg_stat_activity WHERE usename = 'engine'};
 sql($outdate);
 is(role_of($rest, token => $token), 'engine', 'if the server doubts a connection, the program logs in again');

@@ -2,6 +2,7 @@
 use strict;
 use warnings;
 use Lake;
+use PostgreSQL::Test::Utils;
 use RestProgram;
 use Test::More;
 
@@ -43,7 +44,19 @@ is((state_of(answer_of(load())))[0], 3, 'the first load after kill -9 of the ser
 sql('REVOKE SELECT ON t FROM engine');
 like(answer_of(load())->{status}, qr/^40[34]$/x, 'REVOKE holds at the next request');
 sql('GRANT SELECT ON t TO engine');
-for my $change ([ 'NOLOGIN', 401 ], [ 'LOGIN', 200 ], [ q{PASSWORD 'secret'}, 200 ], [ q{PASSWORD 'new'}, 401 ])
+is(answer_of(load())->{status}, 200, 'and so does GRANT');
+my $hba = slurp_file($node->data_dir . '/pg_hba.conf');
+for my $rule ([ "local all engine reject\n", 401 ], [ q{}, 200 ])
+{
+	my $loaded = sql('SELECT pg_conf_load_time()');
+
+	unlink $node->data_dir . '/pg_hba.conf';
+	$node->append_conf('pg_hba.conf', $rule->[0] . $hba);
+	$node->reload;
+	$node->poll_query_until('postgres', "SELECT pg_conf_load_time() > '$loaded'");
+	is(answer_of(load())->{status}, $rule->[1], "a pooled connection follows pg_hba.conf to status $rule->[1]");
+}
+for my $change ([ 'CONNECTION LIMIT 0', 503 ], [ 'CONNECTION LIMIT -1', 200 ], [ 'NOLOGIN', 401 ], [ 'LOGIN', 200 ], [ q{PASSWORD 'secret'}, 200 ], [ q{PASSWORD 'new'}, 401 ])
 {
 	sql("ALTER ROLE engine $change->[0]");
 	is(answer_of(load())->{status}, $change->[1], "the token after ALTER ROLE $change->[0]");
