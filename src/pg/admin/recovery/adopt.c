@@ -33,6 +33,7 @@
 #include "iceberg/table/table.h"
 #include "lake/maintain/commit_marker.h"
 #include "pg/admin/update/old_ownership.h"
+#include "pg/catalog/tables/creators.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/dropped.h"
 #include "pg/catalog/tables/walls.h"
@@ -424,6 +425,7 @@ bifang_adopt(PG_FUNCTION_ARGS)
 	adopt_left(&a, ledgers);
 	UnregisterSnapshot(snap);
 	CommandCounterIncrement();
+	bifang_creators_pin();
 	bifang_mirrors_adopt(mirrored, a.force);
 	if (a.taken > 0)
 		bifang_catalog_set_adopted();

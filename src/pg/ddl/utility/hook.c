@@ -24,6 +24,9 @@ static const struct
 					{T_IndexStmt, bifang_utility_index},
 					{T_RenameStmt, bifang_utility_rename_index},
 					{T_ReindexStmt, bifang_utility_ignore_index},
+					{T_ReassignOwnedStmt, bifang_utility_roles},
+					{T_DropOwnedStmt, bifang_utility_roles},
+					{T_DropRoleStmt, bifang_utility_roles},
 					{T_CopyStmt, bifang_utility_copy}};
 
 static bool saw_statement; /* so the library was loaded before the present one */
@@ -35,6 +38,8 @@ bifang_utility_translation(const Node *stmt)
 	if ((IsA(stmt, AlterTableStmt) && ((const AlterTableStmt *) stmt)->objtype == OBJECT_INDEX) ||
 		(IsA(stmt, CommentStmt) && ((const CommentStmt *) stmt)->objtype == OBJECT_INDEX))
 		return bifang_utility_ignore_index;
+	if (IsA(stmt, RenameStmt) && ((const RenameStmt *) stmt)->renameType == OBJECT_ROLE)
+		return bifang_utility_roles;
 	if (bifang_repack_target(stmt) != NULL)
 		return bifang_utility_repack;
 	for (int i = 0; i < (int) lengthof(translations); i++)

@@ -194,6 +194,10 @@ extern void bifang_utility_copy_staged(const BifangUtility *u, CopyStmt *stmt);
 /* Runs a query through COPY TO, and returns its result, which is a single number. */
 extern uint64 bifang_utility_copy_number(const BifangUtility *u, const char *query);
 
+/* roles.c: REASSIGN OWNED, DROP OWNED, DROP ROLE and ALTER ROLE ... RENAME. */
+
+extern bool bifang_utility_roles(const BifangUtility *u, Node *stmt);
+
 /* repack.c: the REPACK statement. */
 
 extern bool bifang_utility_repack(const BifangUtility *u, Node *stmt);

@@ -1,0 +1,32 @@
+/*
+ * pg/ddl/utility/roles.c: statements on roles also reach the owners that PostgreSQL does not know
+ * (pg/catalog/tables/creators.h).
+ */
+#include "pg/ddl/utility/internal.h"
+
+#include "access/xact.h"
+#include "commands/user.h"
+#include "utils/acl.h"
+
+#include "pg/catalog/tables/creators.h"
+
+/* The owners are pinned before a name can change its meaning, and again for the next dump. */
+bool
+bifang_utility_roles(const BifangUtility *u, Node *stmt)
+{
+	const ReassignOwnedStmt *reassign = (const ReassignOwnedStmt *) stmt;
+
+	if (XactReadOnly)
+		return false;
+	bifang_creators_pin();
+	bifang_utility_pass(u, stmt);
+	CommandCounterIncrement();
+	if (IsA(stmt, ReassignOwnedStmt))
+		bifang_creators_reassign(roleSpecsToIds(reassign->roles),
+								 get_rolespec_oid(reassign->newrole, false));
+	else if (IsA(stmt, DropOwnedStmt))
+		bifang_creators_reassign(roleSpecsToIds(((const DropOwnedStmt *) stmt)->roles), InvalidOid);
+	else
+		bifang_creators_pin();
+	return true;
+}
