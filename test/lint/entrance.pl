@@ -28,6 +28,9 @@ my $forgets_memory = join '|', map { quotemeta "pg/$_.c" } qw(catalog/work/inten
 my $not_portable = join '|', qw(syscall statx STATX_\w+ renameat2 openat2 close_range closefrom gettid getdents64 p(?:read|write)v2
 	pidfd_\w+ epoll_pwait2 arc4random\w* mallinfo2? malloc_trim pthread_\w*clock(?:wait|lock|join_np) strerror_r);
 
+# Beside roles.c, these change the role for one call of a built-in function.
+my $switches_role = join '|', map { quotemeta "pg/$_.c" } qw(server/roles server/backup catalog/log/ledgers catalog/work/window);
+
 # Each rule has a pattern, the paths below src that may match it, and the complaint.
 my @rules = (
 	[qr/\b($not_portable)\b/, qr{^pg/server/syscalls\.c$}, 'is not portable; give it a fallback in pg/server/syscalls.c'],
@@ -37,6 +40,8 @@ my @rules = (
 	[qr/\b(load_external_function|lookup_external_function)\b/, qr{^pg/entry/}, 'calls by name, past the order of the folders'],
 	[qr/(?:->|\.)(threads)(?:->|\.)(?:start|join)\b/, qr{^engine/pipeline/pool\.c$}, 'starts a thread; use the pool of src/engine'],
 	[qr/\b(SPI_connect\w*)\b/, qr{^pg/server/}, 'is called outside pg/server; use pg/server/spi.h'],
+	[qr/\b(SetUserIdAndSecContext|SetUserIdAndContext|SetCurrentRoleId|SetSessionAuthorization|SwitchToUntrustedUser)\b/, $switches_role, 'changes the role past its guard; use bifang_become_role'],
+	[qr/\b(standard_ProcessUtility)\b/, qr{^pg/entry/}, 'runs a statement past the guard of borrowed roles; use pg/server/spi.h'],
 	[qr/\b(pthread_create|thrd_create)\b/, qr{^pg/server/threads\.c$}, 'starts a thread; use the pool of src/engine'],
 	[qr/\b(bifang_thread_create)\b/, qr{^pg/server/(?:threads\.[ch]|net\.c)$}, 'starts a thread; use the pool of src/engine'],
 	[qr/(?<!define )\b(BfThreads)\b|(?:host|\bh|host\([^()]*\))->(threads)\b/, qr{^(?:base/host\.h|engine/pipeline/pool\.c|pg/server/)},

@@ -177,6 +177,8 @@ done
 plant src/pg/server/plant.c 'statx is not portable' <<<'void bifang_plant(void) { statx(0, path, 0, 0, &st); }'
 plant src/pg/ddl/plant.c 'SPI_connect is called outside pg/server' <<<'void bifang_plant(void) { SPI_connect(); }'
 plant src/pg/entry/plant.c 'SPI_connect_ext is called outside pg/server' <<<'void bifang_plant(void) { SPI_connect_ext(0); }'
+plant src/pg/rest/plant.c 'SetUserIdAndSecContext changes the role past its guard' <<<'void bifang_plant(void) { SetUserIdAndSecContext(10, 0); }'
+plant src/pg/rest/plant2.c 'standard_ProcessUtility runs a statement past the guard' <<<'void bifang_plant(void) { standard_ProcessUtility(p); }'
 plant src/pg/scan/plant.c 'pthread_create starts a thread' <<<'void bifang_plant(void) { pthread_create(&t, NULL, run, NULL); }'
 plant src/pg/scan/plant2.c 'bifang_thread_create starts a thread' <<<'void bifang_plant(void) { bifang_thread_create(&t, run, NULL); }'
 plant src/parquet/plant.c 'threads starts a thread' <<<'void bf_plant(void) { bf_arena_host(a)->threads->start(run, NULL); }'

@@ -30,6 +30,7 @@
 #include "pg/query/hooks.h"
 #include "pg/server/dump_script.h"
 #include "pg/server/lists.h"
+#include "pg/server/roles.h"
 #include "pg/server/shared.h"
 #include "pg/server/sql.h"
 #include "pg/server/version.h"
@@ -243,6 +244,7 @@ on_utility(PlannedStmt *planned, const char *text, bool is_read_only, ProcessUti
 							 .completion = completion};
 	BifangTranslation translate = bifang_utility_translation(planned->utilityStmt);
 
+	bifang_check_utility_role(planned->utilityStmt);
 	bifang_dump_follow(planned);
 	if (IsA(planned->utilityStmt, CallStmt))
 		planned = bifang_replace_size_arguments(planned);

@@ -8,9 +8,16 @@
 #include "catalog/pg_class.h"
 #include "commands/extension.h"
 #include "miscadmin.h"
+#include "tcop/utility.h"
 #include "utils/acl.h"
 #include "utils/guc.h"
 #include "utils/syscache.h"
+
+#include "pg/server/version.h"
+
+/* A flag beside PostgreSQL's own in the security context. PostgreSQL keeps it through SECURITY
+ * DEFINER functions, and takes it back at an error. */
+#define SECURITY_BORROWED_ROLE 0x40000000
 
 Oid
 bifang_relation_owner(Oid relid)
@@ -31,14 +38,29 @@ bifang_become_owner(Oid relid)
 	return bifang_become_role(bifang_relation_owner(relid));
 }
 
+static void
+use_search_path_of(Oid role)
+{
+	const char *stored = bifang_role_setting(role, "search_path");
+	const char *path =
+		psprintf("%s, pg_temp", stored != NULL && stored[0] != '\0' ? stored : "\"$user\", public");
+
+	(void) set_config_option("search_path", path, PGC_USERSET, PGC_S_SESSION, GUC_ACTION_SAVE, true,
+							 0, false);
+}
+
 BifangIdentitySwitch
 bifang_become_role(Oid owner)
 {
+	const bool borrows = !bifang_may_set_role(GetUserId(), owner);
 	BifangIdentitySwitch before;
 
 	GetUserIdAndSecContext(&before.user, &before.context);
-	SetUserIdAndSecContext(owner, before.context | SECURITY_RESTRICTED_OPERATION);
+	SetUserIdAndSecContext(owner, before.context | SECURITY_RESTRICTED_OPERATION |
+									  (borrows ? SECURITY_BORROWED_ROLE : 0));
 	before.settings_level = NewGUCNestLevel();
+	if (borrows)
+		use_search_path_of(owner);
 	Assert(InSecurityRestrictedOperation());
 	return before;
 }
@@ -48,6 +70,26 @@ bifang_become_again(BifangIdentitySwitch before)
 {
 	AtEOXact_GUC(false, before.settings_level);
 	SetUserIdAndSecContext(before.user, before.context);
+}
+
+/* An event trigger runs as the current role, and finds the session's temporary tables by any search
+ * path. A background worker has no such tables of another role. */
+void
+bifang_check_utility_role(Node *statement)
+{
+	int context;
+	Oid user;
+
+	GetUserIdAndSecContext(&user, &context);
+	if ((context & SECURITY_BORROWED_ROLE) == 0 || IsBackgroundWorker ||
+		GetCommandLogLevel(statement) == LOGSTMT_ALL)
+		return;
+	ereport(ERROR,
+			(errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
+			 errmsg("cannot execute %s as role \"%s\" in another role's session",
+					GetCommandTagName(CreateCommandTag(statement)), GetUserNameFromId(user, false)),
+			 errdetail("The statement could run objects of this session with that role's rights."),
+			 errhint("Run the command as that role.")));
 }
 
 bool

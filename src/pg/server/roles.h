@@ -9,14 +9,21 @@
 #include "access/attnum.h"
 
 #include "catalog/pg_authid.h"
+#include "nodes/nodes.h"
 
 /* What only superusers may do; others have its privileges by being one. */
 #define BIFANG_SUPERUSER BOOTSTRAP_SUPERUSERID
 
 extern Oid bifang_relation_owner(Oid relid);
 
-/* As the owner of a relation, with no rights beyond his, until the transaction fails or one becomes
- * what one was again. What his functions have set is undone then. */
+/*
+ * Acts as a relation's owner or as another role, in a restricted operation, until
+ * bifang_become_again() or an error. The settings that were changed meanwhile are then undone.
+ *
+ * If the caller could not take the role by SET ROLE, the role is borrowed, and none of the caller's
+ * objects may run with its rights. So the search path is the role's own, with temporary objects
+ * last, and bifang_check_utility_role() refuses the statements that would fire event triggers.
+ */
 typedef struct BifangIdentitySwitch
 {
 	Oid user;
@@ -26,6 +33,9 @@ typedef struct BifangIdentitySwitch
 extern BifangIdentitySwitch bifang_become_owner(Oid relid);
 extern BifangIdentitySwitch bifang_become_role(Oid owner);
 extern void bifang_become_again(BifangIdentitySwitch before);
+/* Raises 42501 for a utility statement that changes something, such as DDL, GRANT or TRUNCATE, if a
+ * client's session has borrowed the current role. */
+extern void bifang_check_utility_role(Node *statement);
 
 /* Is the object of that class a member of the extension? What only has a name in schema bifang may
  * be anybody's: who owns a schema can rename it and make another one. */

@@ -290,6 +290,13 @@ bifang_wait_event(uint32 *known, const char *name)
 #define bifang_owns_relation(relid, roleid) pg_class_ownercheck(relid, roleid)
 #endif
 
+/* From 16 on, a membership can forbid SET ROLE. */
+#if PG_VERSION_NUM >= 160000
+#define bifang_may_set_role(member, role) member_can_set_role(member, role)
+#else
+#define bifang_may_set_role(member, role) is_member_of_role(member, role)
+#endif
+
 /* Privilege checks were renamed in 16. */
 #if PG_VERSION_NUM >= 160000
 #define bifang_may_use_server(server, role) \
