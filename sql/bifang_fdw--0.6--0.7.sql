@@ -30,6 +30,16 @@ UPDATE bifang.release SET version = '0.7';
 
 -- Preloading --------------------------------------------------------------------------------------
 
+DROP FUNCTION bifang.start_worker();
+
+CREATE FUNCTION bifang.check_preloading() RETURNS event_trigger
+	LANGUAGE C AS 'MODULE_PATHNAME', 'bifang_check_preloading';
+COMMENT ON FUNCTION bifang.check_preloading() IS 'Refuses DDL on lake tables if the library is not preloaded.';
+CREATE EVENT TRIGGER bifang_check_preloading ON ddl_command_start
+	WHEN TAG IN ('CREATE TABLE', 'CREATE TABLE AS', 'ALTER TABLE', 'ALTER FOREIGN TABLE', 'CREATE INDEX', 'COMMENT')
+	EXECUTE FUNCTION bifang.check_preloading();
+ALTER EVENT TRIGGER bifang_check_preloading ENABLE ALWAYS;
+
 -- Owners of lake tables ---------------------------------------------------------------------------
 
 -- Time travel -------------------------------------------------------------------------------------

@@ -1438,12 +1438,6 @@ COMMENT ON FUNCTION bifang.remove_garbage() IS
 	'Deletes unreferenced files that no snapshot can see. Returns the number of deleted paths.';
 REVOKE ALL ON FUNCTION bifang.remove_garbage() FROM PUBLIC;
 
-CREATE FUNCTION bifang.start_worker() RETURNS integer
-	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_start_worker';
-COMMENT ON FUNCTION bifang.start_worker() IS
-	'Starts the background worker of this database if the library is not preloaded. Returns the launcher''s process id, or NULL if one is already running.';
-REVOKE ALL ON FUNCTION bifang.start_worker() FROM PUBLIC;
-
 -- Checking and recovery ---------------------------------------------------------------------------
 
 CREATE FUNCTION bifang.leftovers(OUT path text, OUT what text) RETURNS SETOF record
@@ -1834,6 +1828,14 @@ CREATE EVENT TRIGGER bifang_on_alter_domain ON ddl_command_end WHEN TAG IN ('ALT
 	EXECUTE FUNCTION bifang.on_table_command();
 COMMENT ON EVENT TRIGGER bifang_on_alter_domain IS 'Validates the new constraints of domains against the rows of lake tables.';
 ALTER EVENT TRIGGER bifang_on_alter_domain ENABLE ALWAYS;
+
+CREATE FUNCTION bifang.check_preloading() RETURNS event_trigger
+	LANGUAGE C AS 'MODULE_PATHNAME', 'bifang_check_preloading';
+COMMENT ON FUNCTION bifang.check_preloading() IS 'Refuses DDL on lake tables if the library is not preloaded.';
+CREATE EVENT TRIGGER bifang_check_preloading ON ddl_command_start
+	WHEN TAG IN ('CREATE TABLE', 'CREATE TABLE AS', 'ALTER TABLE', 'ALTER FOREIGN TABLE', 'CREATE INDEX', 'COMMENT')
+	EXECUTE FUNCTION bifang.check_preloading();
+ALTER EVENT TRIGGER bifang_check_preloading ENABLE ALWAYS;
 
 CREATE FUNCTION bifang.show_typed_tag() RETURNS event_trigger
 	LANGUAGE C AS 'MODULE_PATHNAME', 'bifang_show_typed_tag';

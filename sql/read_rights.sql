@@ -83,7 +83,6 @@ INSERT INTO calls VALUES
 	('settle(regclass)', $$'rights.t'$$, '42501'),
 	('share_catalog(name,name)', $$'rights', 'rights_too'$$, '42501'),
 	('snapshots(regclass)', $$'rights.t'$$, '42501'),
-	('start_worker()', '', '42501'),
 	('sync(regclass,text)', $$'rights.t'$$, '42501'),
 	('sync_server(name)', $$'rights'$$, '42501'),
 	('table_lag(regclass)', $$'rights.t'$$, '42501'),

@@ -86,17 +86,9 @@ step() {
 	add "$1" "$2"
 }
 
-# As a server that the extension was installed into.
+# The staged copy stands for an installation.
 installcheck() {
-	test/tools/server.sh start installed fresh || return 1
-	(
-		eval "$(test/tools/server.sh env installed)"
-		unset BIFANG_TEST_DATA
-		test/regress.sh --installed read_caches read_parquet
-	)
-	local rc=$?
-	test/tools/server.sh drop installed
-	return $rc
+	env -u PG PG_CONFIG="$PGBIN/pg_config" test/regress.sh --installed read_caches read_parquet write_tail
 }
 
 make="make --no-print-directory -j${JOBS:-$(nproc)}"

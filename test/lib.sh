@@ -8,6 +8,7 @@
 #   STAGE    a copy of the server's tree with the extension installed
 #   PGBIN    its programs
 #
+# INSTALLED_RUN names a directory that serves as OUT, and chooses the installation of PG_CONFIG in place of STAGE.
 # With WORKERS=16, each new server runs even its small queries with that many threads, whatever cores the machine has.
 #
 # PostgreSQL refuses to run as root, so root hands the server to an unprivileged user
@@ -15,7 +16,7 @@
 
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
 FLAVOR=${SANITIZE:-${CHECKED:+checked}}
-OUT=$ROOT/build${PG:+/$PG}${FLAVOR:+/$FLAVOR}
+OUT=${INSTALLED_RUN:-$ROOT/build${PG:+/$PG}${FLAVOR:+/$FLAVOR}}
 PG_CONFIG=${PG_CONFIG:-pg_config}
 if [ -n "${PG:-}" ]; then
 	# A script that clears PG gets the default server again.
@@ -97,6 +98,7 @@ server_path() {
 
 find_stage() {
 	STAGE=$RUN/stage
+	[ -z "${INSTALLED_RUN:-}" ] || STAGE=
 	PGBIN=$(server_path --bindir) || exit 1
 	PGLIB=$(server_path --pkglibdir)
 	PGSHARE=$(server_path --sharedir)

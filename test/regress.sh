@@ -1,16 +1,18 @@
 #!/bin/bash
 # pg_regress: sql/*.sql against expected/*.out, on a private server of its own.
 #   test/regress.sh [--installed] [name ...]
-# With --installed on the server that PGHOST and PGPORT lead to, on this machine, into which the
-# extension was installed; PGUSER is a superuser of it.
+# With --installed, that server runs from the installation of PG_CONFIG, in a temporary directory. Lake tables need
+# shared_preload_libraries, so the tests leave the machine's own server alone.
 # The database has the extension; `\getenv data BIFANG_TEST_DATA` leads to the test data.
+if [ "${1:-}" = --installed ]; then
+	shift
+	INSTALLED_RUN=$(mktemp -d -t bifang.XXXXXXXX) || exit 1
+	export INSTALLED_RUN
+	trap '"$ROOT/test/tools/server.sh" drop regress; rm -rf "$INSTALLED_RUN"' EXIT
+	chmod 755 "$INSTALLED_RUN"
+fi
 . "$(dirname "$0")/lib.sh"
 
-installed=no
-if [ "${1:-}" = --installed ]; then
-	installed=yes
-	shift
-fi
 tests=$*
 if [ -z "$tests" ]; then
 	for f in "$ROOT"/sql/*.sql; do
@@ -34,23 +36,15 @@ done
 tests=$have
 [ -n "$tests" ] || exit $missing
 
-if [ "$installed" = yes ]; then
-	# Named as in the checkout, since messages name it.
-	copy=$(mktemp -d -t bifang-data.XXXXXXXX)
-	trap 'rm -rf "$copy"' EXIT
-	BIFANG_TEST_DATA=$copy/data
-	cp -r "$ROOT/test/data" "$BIFANG_TEST_DATA"
-	chmod -R a+rX "$copy"
+if [ -n "${INSTALLED_RUN:-}" ]; then
+	[ -f "$PGSHARE/extension/bifang_fdw.control" ] || die "bifang_fdw is not installed in $PGSHARE; make install first"
+	cp -r "$ROOT/test/data" "$RUN/data"
+	chmod -R a+rX "$RUN/data"
 	# Files that have just changed are not kept in caches.
-	find "$copy" -type f -exec touch -d 2020-01-01 {} +
-	export BIFANG_TEST_DATA
-	PGBIN=$("$PG_CONFIG" --bindir)
-	PGHOST=${PGHOST:-$("$PGBIN/psql" -X -A -t -d postgres -c 'SHOW unix_socket_directories' | cut -d, -f1)}
-	PGPORT=${PGPORT:-5432}
-else
-	"$ROOT/test/tools/server.sh" start regress fresh || exit 1
-	eval "$("$ROOT/test/tools/server.sh" env regress)"
+	find "$RUN/data" -type f -exec touch -d 2020-01-01 {} +
 fi
+"$ROOT/test/tools/server.sh" start regress fresh || exit 1
+eval "$("$ROOT/test/tools/server.sh" env regress)"
 # What a scan counts shall not depend on the queries before it.
 export PGOPTIONS="${PGOPTIONS:-} -c bifang.aggregate_cache=0 -c bifang.predicate_cache=0 -c bifang.shared_page_cache=0"
 out=$OUT/regress
@@ -61,6 +55,6 @@ mkdir -p "$out"
 	--encoding=UTF8 --load-extension=bifang_fdw $tests
 rc=$?
 [ $rc = 0 ] || cat "$out/regression.diffs" 2>/dev/null | head -"${DIFF_LINES:-200}"
-[ "$installed" = yes ] || "$ROOT/test/tools/server.sh" stop regress
+"$ROOT/test/tools/server.sh" stop regress
 [ $rc = 0 ] && exit $missing
 exit $rc

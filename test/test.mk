@@ -54,8 +54,8 @@ drop-servers:
 regress: stage ## SQL tests (TESTS="name ..." for some)
 	@test/regress.sh $(if $(filter command,$(origin TESTS)),$(TESTS))
 
-installcheck: ## SQL tests against the server that PGHOST, PGPORT and PGUSER name, after make install
-	@test/regress.sh --installed $(if $(filter command,$(origin TESTS)),$(TESTS))
+installcheck: ## SQL tests of the installed extension, on a temporary server, after make install
+	@PG_CONFIG="$(PG_CONFIG)" test/regress.sh --installed $(if $(filter command,$(origin TESTS)),$(TESTS))
 
 isolation: stage ## Isolation tests
 	@test/isolation.sh

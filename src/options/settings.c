@@ -133,8 +133,7 @@ const BfSetting bf_settings[] = {
 	 "remove_garbage() queues a file at this age, and deletes it after the same time again. This "
 	 "protects backups, standbys and other engines.",
 	 SECONDS(maintenance.garbage_grace_s, 3 * 24 * 3600)},
-	{"bifang.worker", "Enables the background workers that maintain tables.",
-	 "They need shared_preload_libraries = 'bifang_fdw', or a call of bifang.start_worker().",
+	{"bifang.worker", "Enables the background workers that maintain tables.", NULL,
 	 FLAG(maintenance.worker, true), .configured = true},
 	{"bifang.max_workers", "Sets the maximum number of background workers that run jobs at once.",
 	 "They serve all databases, and take slots of max_worker_processes only while they have work.",

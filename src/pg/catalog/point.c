@@ -28,6 +28,7 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/pins.h"
+#include "pg/server/preload.h"
 #include "pg/server/remove.h"
 #include "pg/server/settings.h"
 
@@ -86,6 +87,8 @@ bifang_metadata_path(const BifangOptions *o, Snapshot snap)
 	char *key;
 	Size n;
 
+	if (bifang_options_built_in(o))
+		bifang_require_preloading("lake tables");
 	/* The catalog of this database is read under the snapshot itself. */
 	if (o->location == NULL && !o->remote_catalog)
 		return bifang_catalog_lookup(o, snap, &row) ? view_of(o, &row, snap, false) : NULL;
@@ -311,6 +314,8 @@ make_point(MemoryContext cxt, const BifangOptions *o, const char *metadata_path,
 	BfIceAt at = bifang_point_wanted(o);
 
 	Assert(metadata_path != NULL);
+	if (at.kind != BF_ICE_AT_CURRENT || o->changes_since != NULL)
+		bifang_require_preloading("time travel");
 	out->metadata_path = metadata_path;
 	out->table_id = 0;
 	out->newest = at.kind == BF_ICE_AT_CURRENT;
@@ -335,6 +340,8 @@ find_table(const BifangOptions *o, Snapshot snap, bool *known, BifangLakeTable *
 {
 	const char *path;
 
+	if (bifang_options_built_in(o))
+		bifang_require_preloading("lake tables");
 	if (bifang_options_own(o))
 	{
 		*known = bifang_catalog_lookup(o, snap, row);

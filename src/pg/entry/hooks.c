@@ -245,6 +245,7 @@ on_utility(PlannedStmt *planned, const char *text, bool is_read_only, ProcessUti
 	BifangTranslation translate = bifang_utility_translation(planned->utilityStmt);
 
 	bifang_check_utility_role(planned->utilityStmt);
+	bifang_utility_check_preloading(planned->utilityStmt);
 	bifang_dump_follow(planned);
 	if (IsA(planned->utilityStmt, CallStmt))
 		planned = bifang_replace_size_arguments(planned);

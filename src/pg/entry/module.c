@@ -12,6 +12,7 @@
 #include "pg/scan/read/kind.h"
 #include "pg/server/host.h"
 #include "pg/server/jansson.h"
+#include "pg/server/preload.h"
 #include "pg/server/settings.h"
 #include "pg/server/threads.h"
 #include "pg/table/write/modify.h"
@@ -25,6 +26,7 @@ void
 _PG_init(void)
 {
 	bifang_jansson_check();
+	bifang_preload_init();
 	bifang_host_init();
 	bifang_settings_define();
 	bifang_kinds_init();

@@ -89,13 +89,8 @@ bifang_free_worker_slots(void)
 static const char *
 how_to_get_a_worker(void)
 {
-	const char *preloaded = GetConfigOption("shared_preload_libraries", false, false);
-
 	if (!bifang_worker)
 		return "Set bifang.worker to on in the server's configuration.";
-	if (strstr(preloaded, "bifang_fdw") == NULL &&
-		!bifang_has_worker(MyDatabaseId, BIFANG_ROLE_LAUNCHER))
-		return "Add bifang_fdw to shared_preload_libraries, or call bifang.start_worker().";
 	return bifang_free_worker_slots() > 0 ? NULL : "Increase max_worker_processes.";
 }
 

@@ -34,6 +34,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
+#include "pg/server/preload.h"
 #include "pg/server/version.h"
 
 PG_FUNCTION_INFO_V1(bifang_rest_request);
@@ -376,6 +377,7 @@ answer(FunctionCallInfo fcinfo, Call call, Jsonb *parameters)
 	bool nulls[3] = {false};
 	ErrorData *error;
 
+	bifang_require_preloading("the REST catalog");
 	check_login(call.operation);
 	r->arena = bifang_arena(CurrentMemoryContext, "REST request", BIFANG_ARENA_MAX_METADATA);
 	r->parameters = parameters == NULL ? NULL : parse_parameters(r->arena, parameters);

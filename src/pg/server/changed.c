@@ -47,10 +47,9 @@ bifang_changed_notify(int64 table_id)
 uint32
 bifang_changed_count(Oid database, int64 table_id)
 {
-	static uint32 calls = 0;
 	pg_atomic_uint32 *counters = bifang_shared(BIFANG_SHARED_CHANGED);
 
-	return counters == NULL ? ++calls : pg_atomic_read_u32(&counters[place_of(database, table_id)]);
+	return pg_atomic_read_u32(&counters[place_of(database, table_id)]);
 }
 
 static void

@@ -2,7 +2,7 @@
  * pg/server/progress.h: how far a long command is, for others to see (view bifang.progress).
  *
  * It stands where the server keeps progress of its own commands, in the backend's entry of shared
- * memory, under numbers that none of them has. So the library need not be preloaded, an error or a
+ * memory, under numbers that none of them has. So an error or a
  * rolled-back savepoint ends it, and a command that runs inside of one that the server reports on
  * leaves that alone. With track_activities off nothing is told.
  */

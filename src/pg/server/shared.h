@@ -1,8 +1,8 @@
 /*
  * pg/server/shared.h: the few counters that all backends of a cluster share.
  *
- * A preloaded library reserves their space. Otherwise they come out of the memory that the server
- * keeps spare, which a full lock table can use up, so every user must be able to do without them.
+ * Only a preloaded library has them. Without preloading, files are read without threads and shared
+ * caches.
  */
 #ifndef BIFANG_PG_SERVER_SHARED_H
 #define BIFANG_PG_SERVER_SHARED_H
@@ -25,20 +25,14 @@ typedef enum BifangSharedKind
 
 #define BIFANG_SHARED_ACTIVITY_BYTES 192 /* size of one foreign server's activity counters */
 
-/*
- * Reserves shared memory for all counters, in the larger sizes that a preloaded library gets.
- * Called before the server creates its shared memory.
- */
+/* Reserves shared memory for all counters. Called before the server creates it. */
 extern void bifang_shared_request(void);
 /*
  * Attaches to all counters. Called once shared memory exists, also when the server restarts after a
  * crash.
  */
 extern void bifang_shared_attach_all(void);
-/*
- * Returns the shared counters of a kind, which begin at 0. NULL: there is no memory for them, which
- * is logged once in each backend. Raises no error.
- */
+/* Returns the shared counters of a kind, which begin at 0. NULL: the library is not preloaded. */
 extern void *bifang_shared(BifangSharedKind kind);
 extern Size bifang_shared_bytes(BifangSharedKind kind);
 

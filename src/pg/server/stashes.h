@@ -1,7 +1,7 @@
 /*
  * pg/server/stashes.h: the caches that all backends share.
  *
- * Each is a segment of dynamic shared memory, so the library need not be preloaded. The first
+ * Each is a segment of dynamic shared memory. The first
  * backend that wants one makes it, of the size that a setting may say; it lasts until the server
  * stops or starts over after a crash.
  */

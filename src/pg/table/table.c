@@ -22,6 +22,7 @@
 #include "pg/catalog/store/access.h"
 #include "pg/server/encoding.h"
 #include "pg/server/files.h"
+#include "pg/server/preload.h"
 #include "pg/server/remove.h"
 #include "pg/server/storage/listing.h"
 #include "pg/server/version.h"
@@ -42,6 +43,8 @@ bifang_table_check_managed(const BifangOptions *o, const char *verb)
 	const char *name = OidIsValid(o->relid) ? get_rel_name(o->relid) : "?";
 	const char *why = NULL;
 
+	if (bifang_options_own(o))
+		bifang_require_preloading("lake tables");
 	if (o->feeds_parent)
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("cannot %s foreign table \"%s\"", verb, name),

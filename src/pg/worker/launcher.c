@@ -1,9 +1,5 @@
 /*
- * pg/worker/launcher.c: the scheduler's process, and bifang.start_worker().
- *
- *   preloaded       one launcher, started by the server: minds all databases
- *   start_worker()  one for its database, started by that call; goes with the database, or when
- *                   there is no extension in it any more, and with the server
+ * pg/worker/launcher.c: the scheduler's process, which the server starts for all databases.
  *
  * After each nap it reads pg_database and the counters of changed tables. While there are workers
  * it reads pg_database every second, because whoever drops, renames, moves or copies a database
@@ -19,7 +15,6 @@
 #include <signal.h>
 
 #include "access/xact.h"
-#include "fmgr.h"
 #include "miscadmin.h"
 #include "pgstat.h"
 #include "postmaster/interrupt.h"
@@ -34,23 +29,15 @@
 #include "pg/worker/scheduler.h"
 #include "pg/table/ledger/locks.h"
 
-PG_FUNCTION_INFO_V1(bifang_start_worker);
-
 #define RESTART_S 5
 #define WATCH_US USECS_PER_SEC
 
-/* Found nothing to work for so many times in a row. */
-#define ABSENT_MAX 2
-
-static bool preloaded = false;
-
 typedef struct Launcher
 {
-	Oid only; /* InvalidOid: it minds all databases */
 	int64 napped_at;
 	int64 watched_at;
 	bool has_reloaded;
-	bool says_it_runs; /* it holds BIFANG_ROLE_WORKER */
+	bool says_it_runs; /* it holds the lock that bifang_maintenance_runs() tests */
 } Launcher;
 
 static void
@@ -59,13 +46,12 @@ at_exit(int code, Datum arg)
 	bifang_pool_terminate(true);
 }
 
-/* One of a single database that is not started again has code 0. */
 static void
 take_signals(Launcher *l)
 {
 	CHECK_FOR_INTERRUPTS();
 	if (ShutdownRequestPending)
-		proc_exit(OidIsValid(l->only) ? 0 : 1);
+		proc_exit(1);
 	if (ConfigReloadPending)
 	{
 		ConfigReloadPending = false;
@@ -78,17 +64,12 @@ take_signals(Launcher *l)
 static void
 watch_databases(Launcher *l, int64 now)
 {
-	const BfRosterDatabase *d;
-
 	l->watched_at = now;
 	if (bifang_worker)
-		bifang_roster_find_databases(l->only);
+		bifang_roster_find_databases();
 	else
 		bifang_roster_give_up();
 	bifang_pool_terminate(false);
-	d = (const BfRosterDatabase *) bifang_roster.pool.databases;
-	if (bifang_worker && OidIsValid(l->only) && (d == NULL || d->n_absent >= ABSENT_MAX))
-		proc_exit(0);
 }
 
 /* Parallel queries and other extensions take and free slots, so the size is found anew. */
@@ -118,10 +99,10 @@ say_whether_it_runs(Launcher *l)
 	const bool runs = bifang_worker && !bifang_pool_is_stuck();
 
 	if (runs && !l->says_it_runs)
-		l->says_it_runs = bifang_claim_worker(l->only, BIFANG_ROLE_WORKER);
+		l->says_it_runs = bifang_claim_worker();
 	else if (!runs && l->says_it_runs)
 	{
-		bifang_release_worker(l->only, BIFANG_ROLE_WORKER);
+		bifang_release_worker();
 		l->says_it_runs = false;
 	}
 }
@@ -150,7 +131,7 @@ do_round(Launcher *l, int64 now)
 void
 bifang_launcher_main(Datum arg)
 {
-	Launcher l = {.only = DatumGetObjectId(arg)};
+	Launcher l = {0};
 	static uint32 event = 0;
 
 	pqsignal(SIGHUP, SignalHandlerForConfigReload);
@@ -159,8 +140,6 @@ bifang_launcher_main(Datum arg)
 	BackgroundWorkerUnblockSignals();
 	bifang_await_promotion();
 	BackgroundWorkerInitializeConnection(NULL, NULL, 0);
-	if (OidIsValid(l.only) && !bifang_claim_worker(l.only, BIFANG_ROLE_LAUNCHER))
-		proc_exit(0);
 	before_shmem_exit(at_exit, 0);
 	bifang_roster.host = bifang_host();
 	MemoryContextSwitchTo(TopMemoryContext);
@@ -187,57 +166,10 @@ bifang_worker_init(void)
 {
 	BackgroundWorker w;
 
-	if (!process_shared_preload_libraries_in_progress)
-		return;
-	preloaded = true;
-	if (IsBinaryUpgrade)
+	if (!process_shared_preload_libraries_in_progress || IsBinaryUpgrade)
 		return;
 	bifang_worker_describe(&w, "bifang_launcher_main", "bifang launcher", InvalidOid);
 	w.bgw_start_time = BgWorkerStart_ConsistentState;
 	w.bgw_restart_time = RESTART_S;
 	RegisterBackgroundWorker(&w);
-}
-
-static void
-warn_of_no_slot(void)
-{
-	ereport(WARNING, (errcode(ERRCODE_CONFIGURATION_LIMIT_EXCEEDED),
-					  errmsg("no background worker slot is free for this database"),
-					  errdetail("The launcher starts the worker as soon as there is one."),
-					  errhint("Increase max_worker_processes.")));
-}
-
-Datum
-bifang_start_worker(PG_FUNCTION_ARGS)
-{
-	BackgroundWorker w;
-	BackgroundWorkerHandle *handle;
-	const bool launched = preloaded || bifang_has_worker(MyDatabaseId, BIFANG_ROLE_LAUNCHER);
-	const bool lacks_slot =
-		!bifang_maintenance_runs() && bifang_free_worker_slots() < (launched ? 1 : 2);
-	pid_t pid;
-
-	PreventCommandDuringRecovery("bifang.start_worker()");
-	if (launched)
-	{
-		if (lacks_slot)
-			warn_of_no_slot();
-		else
-			ereport(NOTICE, (errmsg("a background worker is already running for this database")));
-		PG_RETURN_NULL();
-	}
-	bifang_worker_describe(&w, "bifang_launcher_main", "bifang launcher", MyDatabaseId);
-	w.bgw_restart_time = RESTART_S;
-	w.bgw_notify_pid = MyProcPid;
-	if (!RegisterDynamicBackgroundWorker(&w, &handle))
-		ereport(ERROR, (errcode(ERRCODE_CONFIGURATION_LIMIT_EXCEEDED),
-						errmsg("no background worker slot is free"),
-						errhint("Increase max_worker_processes: two are needed here.")));
-	if (WaitForBackgroundWorkerStartup(handle, &pid) != BGWH_STARTED)
-		ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_RESOURCES),
-						errmsg("the background worker could not be started"),
-						errhint("The server's log may say why.")));
-	if (lacks_slot)
-		warn_of_no_slot();
-	PG_RETURN_INT32(pid);
 }

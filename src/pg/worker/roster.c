@@ -68,7 +68,7 @@ bifang_roster_give_up(void)
 
 /* A database that takes no connections, or is a template, is not maintained. */
 static void
-read_databases(Oid only)
+read_databases(void)
 {
 	Relation rel = table_open(DatabaseRelationId, NoLock);
 	TableScanDesc scan = table_beginscan_catalog(rel, 0, NULL);
@@ -81,7 +81,7 @@ read_databases(Oid only)
 		BfRosterDatabase *d;
 
 		if (!form->datallowconn || form->datistemplate ||
-			form->datconnlimit == INVALID_DATABASE_LIMIT || (OidIsValid(only) && form->oid != only))
+			form->datconnlimit == INVALID_DATABASE_LIMIT)
 			continue;
 		BIFANG_CALL(bf_roster_database, &bifang_roster, form->oid, GetCurrentTimestamp(), &d);
 		d->is_found = true;
@@ -91,12 +91,12 @@ read_databases(Oid only)
 }
 
 void
-bifang_roster_find_databases(Oid only)
+bifang_roster_find_databases(void)
 {
 	StartTransactionCommand();
 	(void) GetTransactionSnapshot();
 	if (ConditionalLockRelationOid(DatabaseRelationId, AccessShareLock))
-		read_databases(only);
+		read_databases();
 	CommitTransactionCommand();
 	MemoryContextSwitchTo(TopMemoryContext);
 	close_databases();

@@ -13,10 +13,10 @@ extern BfRoster bifang_roster;
 /* The databases that get background work. See roster.c. */
 
 /*
- * Refreshes the scheduler's list of databases from pg_database. A valid `only` limits the list to
- * that database. The list is not read while pg_database is locked.
+ * Refreshes the scheduler's list of databases from pg_database. The list is not read while
+ * pg_database is locked.
  */
-extern void bifang_roster_find_databases(Oid only);
+extern void bifang_roster_find_databases(void);
 /*
  * True if a command that needs the database free of connections is dropping, renaming, moving or
  * copying it.

@@ -34,9 +34,9 @@ await_task(shm_mq_handle *tasks, BfJobTask *task)
 						 bifang_wait_event(&event, "BifangWorkerMain"));
 		ResetLatch(MyLatch);
 	}
-	/* After an update of the library, a scheduler that start_worker() began has the old one. */
-	if (result != SHM_MQ_SUCCESS || bytes != sizeof *task)
+	if (result != SHM_MQ_SUCCESS)
 		return false;
+	Assert(bytes == sizeof *task);
 	memcpy(task, message, sizeof *task);
 	return true;
 }

@@ -22,7 +22,7 @@ bifang_mirror_schema(PG_FUNCTION_ARGS)
 	else
 		ereport(NOTICE, (errmsg("no background worker runs in this database"),
 						 errdetail("The mirrors change only by bifang.ingest_schema()."),
-						 errhint("Add bifang_fdw to shared_preload_libraries, or call "
-								 "bifang.start_worker().")));
+						 errhint("Set bifang.worker to on, and check that max_worker_processes "
+								 "has a free slot.")));
 	PG_RETURN_VOID();
 }

@@ -21,6 +21,7 @@
 #include "pg/maintain/publish.h"
 #include "pg/outside/attach.h"
 #include "pg/server/lists.h"
+#include "pg/server/preload.h"
 
 PG_FUNCTION_INFO_V1(bifang_sync);
 PG_FUNCTION_INFO_V1(bifang_sync_server);
@@ -172,6 +173,7 @@ bifang_sync_server(PG_FUNCTION_ARGS)
 	BifangOptions o;
 	BifangCatalog c;
 
+	bifang_require_preloading("lake tables");
 	bifang_server_argument("bifang.sync_server()", NameStr(*PG_GETARG_NAME(0)), &o);
 	bifang_check_server_owner(o.serverid);
 	c = bifang_catalog_enter(&o);

@@ -46,6 +46,7 @@
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
+#include "pg/server/preload.h"
 #include "pg/table/owner/lease.h"
 #include "pg/table/owner/owner.h"
 #include "pg/table/table.h"
@@ -400,6 +401,7 @@ bifang_adopt(PG_FUNCTION_ARGS)
 	Snapshot snap;
 	List *ledgers;
 
+	bifang_require_preloading("lake tables");
 	PreventCommandIfReadOnly("bifang.adopt()");
 	/* Marks stay when rows roll back: what they are about must have been committed. */
 	if (TransactionIdIsValid(GetTopTransactionIdIfAny()))

@@ -47,6 +47,7 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
+#include "pg/server/preload.h"
 #include "pg/server/remove.h"
 #include "pg/table/ledger/locks.h"
 #include "pg/table/owner/owner.h"
@@ -774,6 +775,7 @@ bifang_recover(PG_FUNCTION_ARGS)
 {
 	Recovery r = {.force = PG_GETARG_BOOL(1), .chosen = text_to_cstring(PG_GETARG_TEXT_PP(2))};
 
+	bifang_require_preloading("lake tables");
 	InitMaterializedSRF(fcinfo, 0);
 	r.rsinfo = (ReturnSetInfo *) fcinfo->resultinfo;
 	bifang_catalog_check_adopted();

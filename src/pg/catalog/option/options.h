@@ -86,6 +86,13 @@ bifang_options_outside(const BifangOptions *o)
 		   (o->format->lake || !OidIsValid(o->relid));
 }
 
+/* Is it a lake table of the built-in catalog? Without preloading, only the others can be read. */
+static inline bool
+bifang_options_built_in(const BifangOptions *o)
+{
+	return bifang_options_own(o) && !bifang_options_outside(o);
+}
+
 /* A list without the parentheses that SQL would have around it. Palloc'd. */
 extern char *bifang_spelled_list(const char *text);
 /* The identifiers of such a list (char *), as SQL reads them. NIL: it is none. */

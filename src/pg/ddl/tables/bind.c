@@ -61,6 +61,7 @@
 #include "pg/server/columns.h"
 #include "pg/server/encoding.h"
 #include "pg/server/lists.h"
+#include "pg/server/preload.h"
 #include "pg/server/settings.h"
 #include "pg/table/table.h"
 #include "pg/table/write/partition.h"
@@ -364,6 +365,8 @@ bind_imported(Oid relid)
 	BifangLakeTable row;
 
 	bifang_options_get(relid, &o);
+	if (bifang_options_built_in(&o))
+		bifang_require_preloading("lake tables");
 	if (bifang_options_outside(&o))
 		(void) find_current(&o, &row);
 	CommandCounterIncrement();
@@ -384,6 +387,8 @@ bind_table(Oid relid)
 	bool found;
 
 	bifang_options_get(relid, &o);
+	if (bifang_options_built_in(&o))
+		bifang_require_preloading("lake tables");
 	bifang_option_check_format(GetForeignTable(relid)->options, BF_ON_TABLE, o.format);
 	check_column_options(relid, o.format);
 	if (is_dumped && bifang_options_own(&o))

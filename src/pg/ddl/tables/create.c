@@ -45,6 +45,7 @@
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
+#include "pg/server/preload.h"
 #include "pg/server/settings.h"
 #include "pg/server/storage/listing.h"
 #include "pg/table/owner/owner.h"
@@ -493,6 +494,7 @@ bifang_make_table(const BifangOptions *o, BifangNewColumns *columns, List *parti
 	BfIceSpec *spec;
 	BfError err = {0};
 
+	bifang_require_preloading("lake tables");
 	bifang_options_check_write(o);
 	bifang_catalog_check_adopted();
 	bifang_catalog_check_names(&row);

@@ -46,6 +46,7 @@
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
+#include "pg/server/preload.h"
 #include "pg/table/write/modify.h"
 #include "pg/table/owner/owner.h"
 #include "pg/table/owner/witness.h"
@@ -383,6 +384,7 @@ bifang_undrop_table(PG_FUNCTION_ARGS)
 	BifangOptions o;
 	const char *catalog;
 
+	bifang_require_preloading("lake tables");
 	bifang_name_arguments("bifang.undrop_table()", fcinfo, &o);
 	bifang_check_server_owner(o.serverid);
 	bifang_check_catalog_owner(&o);

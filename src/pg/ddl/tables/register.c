@@ -35,6 +35,7 @@
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
+#include "pg/server/preload.h"
 #include "pg/server/remove.h"
 #include "pg/server/sql.h"
 #include "pg/server/version.h"
@@ -289,6 +290,7 @@ bifang_register_table(PG_FUNCTION_ARGS)
 	BfCoverage log;
 	List *left;
 
+	bifang_require_preloading("lake tables");
 	bifang_check_path_role("bifang.register_table");
 	bifang_name_arguments("bifang.register_table()", fcinfo, &o);
 	bifang_refuse_outside(&o, "bifang.register_table()");

@@ -26,6 +26,7 @@
 #include "pg/outside/attach.h"
 #include "pg/server/attempt.h"
 #include "pg/server/lists.h"
+#include "pg/server/preload.h"
 #include "pg/table/write/modify.h"
 
 PG_FUNCTION_INFO_V1(bifang_rename_table);
@@ -84,6 +85,7 @@ bifang_rename_table(PG_FUNCTION_ARGS)
 	BifangOptions to;
 	BifangLakeTable row;
 
+	bifang_require_preloading("lake tables");
 	bifang_name_arguments("bifang.rename_table()", fcinfo, &o);
 	bifang_check_server_owner(o.serverid);
 	bifang_check_catalog_owner(&o);

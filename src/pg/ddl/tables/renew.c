@@ -30,6 +30,7 @@
 #include "pg/outside/outside.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
+#include "pg/server/preload.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
 
@@ -456,6 +457,7 @@ bifang_create_missing_tables(PG_FUNCTION_ARGS)
 	BifangShow result = bifang_show_begin(fcinfo);
 	List *missing;
 
+	bifang_require_preloading("lake tables");
 	PreventCommandIfReadOnly("bifang.create_missing_tables()");
 	missing = tables_without_lake_table();
 	bifang_foreach_oid (relid, missing)

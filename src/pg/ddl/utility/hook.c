@@ -4,6 +4,7 @@
 #include "pg/ddl/utility/utility.h"
 
 #include "pg/ddl/utility/internal.h"
+#include "pg/server/preload.h"
 #include "pg/server/version.h"
 
 PG_FUNCTION_INFO_V1(bifang_access_method);
@@ -29,12 +30,9 @@ static const struct
 					{T_DropRoleStmt, bifang_utility_roles},
 					{T_CopyStmt, bifang_utility_copy}};
 
-static bool saw_statement; /* so the library was loaded before the present one */
-
 BifangTranslation
 bifang_utility_translation(const Node *stmt)
 {
-	saw_statement = true;
 	if ((IsA(stmt, AlterTableStmt) && ((const AlterTableStmt *) stmt)->objtype == OBJECT_INDEX) ||
 		(IsA(stmt, CommentStmt) && ((const CommentStmt *) stmt)->objtype == OBJECT_INDEX))
 		return bifang_utility_ignore_index;
@@ -48,19 +46,14 @@ bifang_utility_translation(const Node *stmt)
 	return NULL;
 }
 
-/* Calling it has loaded the library, if nothing had before. */
 Datum
 bifang_access_method(PG_FUNCTION_ARGS)
 {
-	ereport(
-		ERROR,
-		(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-		 errmsg("access method \"bifang\" cannot be used in this statement"),
-		 errdetail(
-			 "It works in CREATE TABLE and CREATE TABLE AS, if the library is loaded before."),
-		 saw_statement
-			 ? errhint("To copy an existing table, use CREATE TABLE ... USING bifang AS TABLE.")
-			 : errhint("Add bifang_fdw to shared_preload_libraries, or run the statement again in "
-					   "this session.")));
+	bifang_require_preloading("lake tables");
+	ereport(ERROR,
+			(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+			 errmsg("access method \"bifang\" cannot be used in this statement"),
+			 errdetail("It works in CREATE TABLE and CREATE TABLE AS."),
+			 errhint("To copy an existing table, use CREATE TABLE ... USING bifang AS TABLE.")));
 	PG_RETURN_NULL();
 }

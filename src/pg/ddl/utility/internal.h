@@ -33,6 +33,10 @@ extern uint64 bifang_utility_execute(const BifangUtility *u, PlannedStmt *plan, 
 extern void bifang_utility_complete(const BifangUtility *u, CommandTag tag, uint64 rows);
 /* Looks up a foreign table of this wrapper without locking it. InvalidOid if there is none. */
 extern Oid bifang_utility_table(const RangeVar *name);
+/* Carries out a DROP TABLE of our tables from its event trigger, because it has loaded the library
+ * and so has missed the hook. */
+extern void bifang_utility_drop_within(DropStmt *drop);
+
 /* Returns the raw parse tree of the first statement in the text. */
 extern Node *bifang_utility_parse(const char *sql);
 /* Joins a list of String nodes into comma-separated, quoted identifiers. */

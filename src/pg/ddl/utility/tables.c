@@ -88,18 +88,33 @@ drop_together(const BifangUtility *u, Node *stmt, void *names)
 	performMultipleDeletions(tables, drop->behavior, 0);
 }
 
+static List *
+our_names(const DropStmt *drop)
+{
+	List *ours = NIL;
+
+	bifang_foreach (List, name, drop->removeType == OBJECT_TABLE ? drop->objects : NIL)
+		if (OidIsValid(bifang_utility_table(makeRangeVarFromNameList(name))))
+			ours = lappend(ours, name);
+	return ours;
+}
+
+void
+bifang_utility_drop_within(DropStmt *drop)
+{
+	if (our_names(drop) != NIL)
+		drop_together(NULL, (Node *) drop, drop->objects);
+}
+
 bool
 bifang_utility_drop(const BifangUtility *u, Node *stmt)
 {
 	DropStmt *drop = (DropStmt *) stmt;
 	List *names = drop->objects;
-	List *ours = NIL;
+	List *ours = our_names(drop);
 
 	if (drop->removeType == OBJECT_INDEX)
 		return bifang_utility_drop_indexes(u, drop);
-	bifang_foreach (List, name, drop->removeType == OBJECT_TABLE ? names : NIL)
-		if (OidIsValid(bifang_utility_table(makeRangeVarFromNameList(name))))
-			ours = lappend(ours, name);
 	if (ours == NIL)
 		return false;
 	if (!bifang_utility_starts_within())

@@ -22,6 +22,7 @@
 
 #include "pg/ddl/options/alter.h"
 #include "pg/server/lists.h"
+#include "pg/server/preload.h"
 
 #define START_TRIGGER "~bifang_on_typed_start"
 
@@ -142,6 +143,9 @@ bifang_on_typed_command(PG_FUNCTION_ARGS)
 	Passing *p = passing_of(fcinfo);
 	const EventTriggerData *data = (const EventTriggerData *) fcinfo->context;
 
+	if (p == NULL && !bifang_is_preloaded() && IsA(data->parsetree, DropStmt) &&
+		strcmp(data->event, "ddl_command_start") == 0)
+		bifang_utility_drop_within((DropStmt *) data->parsetree);
 	if (p == NULL)
 		PG_RETURN_NULL();
 	if (strcmp(data->event, "ddl_command_start") == 0)

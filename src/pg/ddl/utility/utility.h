@@ -27,6 +27,8 @@ typedef struct BifangUtility
  */
 typedef bool (*BifangTranslation)(const BifangUtility *u, Node *stmt);
 
+/* Raises an error for DDL on a lake table if the library is not preloaded. */
+extern void bifang_utility_check_preloading(const Node *stmt);
 /* Returns the handler for this kind of utility statement, or NULL if there is none. */
 extern BifangTranslation bifang_utility_translation(const Node *stmt);
 /*

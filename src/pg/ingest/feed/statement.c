@@ -25,6 +25,7 @@
 #include "pg/maintain/lake.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
+#include "pg/server/preload.h"
 #include "pg/server/spi.h"
 #include "pg/server/sql.h"
 #include "pg/server/version.h"
@@ -310,6 +311,7 @@ bifang_create_feed(PG_FUNCTION_ARGS)
 	const Query *query;
 	int64 table_id;
 
+	bifang_require_preloading("feeds");
 	query = analyze_insert(s.sql);
 	s.target = target_of(query);
 	s.columns = columns_of(query);

@@ -27,6 +27,7 @@
 #include "pg/ingest/capture/shape.h"
 #include "pg/ingest/capture/slot.h"
 #include "pg/ingest/mirrors.h"
+#include "pg/server/preload.h"
 #include "pg/server/sql.h"
 #include "pg/ddl/options/servers.h"
 #include "pg/ddl/options/table_options.h"
@@ -324,6 +325,7 @@ bifang_mirror_define_schema(FunctionCallInfo fcinfo)
 	bool is_ours;
 	Oid schema;
 
+	bifang_require_preloading("mirrors");
 	PreventCommandIfReadOnly("bifang.mirror_schema()");
 	schema = target_schema(fcinfo);
 	lock_all(schema);
@@ -440,6 +442,7 @@ bifang_ingest_schema(PG_FUNCTION_ARGS)
 {
 	const Oid schema = get_namespace_oid(NameStr(*PG_GETARG_NAME(0)), false);
 
+	bifang_require_preloading("mirrors");
 	PreventCommandIfReadOnly("bifang.ingest_schema()");
 	PreventCommandIfParallelMode("bifang.ingest_schema()");
 	bifang_ingest_check_isolation("bifang.ingest_schema()");

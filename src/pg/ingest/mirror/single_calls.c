@@ -26,6 +26,7 @@
 #include "pg/ingest/capture/shape.h"
 #include "pg/ingest/capture/singles.h"
 #include "pg/ingest/capture/slot.h"
+#include "pg/server/preload.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/maintain/lake.h"
@@ -309,6 +310,7 @@ bifang_create_mirror(PG_FUNCTION_ARGS)
 	Oid target;
 	int64 table_id;
 
+	bifang_require_preloading("mirrors");
 	if (PG_ARGISNULL(0) || PG_ARGISNULL(1))
 		PG_RETURN_NULL();
 	begin_command("bifang.create_mirror()");

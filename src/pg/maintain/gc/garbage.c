@@ -22,6 +22,7 @@
 #include "pg/maintain/gc/sweep.h"
 #include "pg/server/attempt.h"
 #include "pg/server/lists.h"
+#include "pg/server/preload.h"
 #include "pg/server/progress.h"
 #include "pg/server/settings.h"
 #include "pg/server/storage/cache_file.h"
@@ -229,6 +230,7 @@ bifang_remove_garbage(PG_FUNCTION_ARGS)
 	BifangGarbageJob *job = (BifangGarbageJob *) fcinfo->context;
 	BifangGarbageRun run;
 
+	bifang_require_preloading("lake tables");
 	PreventCommandIfReadOnly("bifang.remove_garbage()");
 	bifang_catalog_check_adopted();
 	/* A run would forget the garbage that this server is about to inherit. */

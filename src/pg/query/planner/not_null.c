@@ -16,11 +16,11 @@
 #include "nodes/nodeFuncs.h"
 #include "partitioning/partdesc.h"
 #include "utils/inval.h"
-#include "utils/lsyscache.h"
 
 #include "pg/catalog/option/options.h"
 #include "pg/catalog/point.h"
 #include "pg/server/lists.h"
+#include "pg/server/preload.h"
 #include "pg/server/version.h"
 
 typedef struct HiddenTable
@@ -188,20 +188,6 @@ bifang_plan_with_nulls(const BifangPlanner *planner, Query *query)
 	return stmt;
 }
 
-/* The query that loads the library was simplified before, and cannot be planned again. */
-static void
-warn_if_too_late(Oid relid)
-{
-	if (innermost != NULL || !bifang_table_is_ours(relid) ||
-		!bifang_may_break_constraints(relid, NIL))
-		return;
-	ereport(WARNING, (errmsg("this query may overlook NULLs in the NOT NULL columns of \"%s\"",
-							 get_rel_name(relid)),
-					  errdetail("Its planning began before the library was loaded."),
-					  errhint("Add bifang_fdw to shared_preload_libraries, or run the statement "
-							  "again in this session.")));
-}
-
 void
 bifang_expect_nulls(PlannerInfo *root, RelOptInfo *rel, Oid relid)
 {
@@ -209,6 +195,10 @@ bifang_expect_nulls(PlannerInfo *root, RelOptInfo *rel, Oid relid)
 
 	bifang_forget_not_null(rel);
 	/* A child table is not in the query's tree. Its conditions are simplified after this call. */
-	if (noted != NULL && hash_search(noted, &relid, HASH_REMOVE, NULL) != NULL)
-		warn_if_too_late(relid);
+	if (noted != NULL)
+		(void) hash_search(noted, &relid, HASH_REMOVE, NULL);
+	/* The query that loads the library has been simplified already. */
+	if (BIFANG_FOLDS_BY_NOT_NULL && !bifang_is_preloaded() && bifang_table_is_ours(relid) &&
+		bifang_may_break_constraints(relid, NIL))
+		bifang_require_preloading("tables that can break their constraints");
 }

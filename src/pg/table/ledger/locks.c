@@ -455,26 +455,19 @@ bifang_recovery_end(void)
 }
 
 bool
-bifang_claim_worker(Oid database, BifangWorkerRole role)
+bifang_claim_worker(void)
 {
-	LOCKTAG tag = tag_of(database, (uint32) role, LOCK_WORKER);
+	LOCKTAG tag = tag_of(InvalidOid, 0, LOCK_WORKER);
 
 	return LockAcquire(&tag, ExclusiveLock, true, true) != LOCKACQUIRE_NOT_AVAIL;
 }
 
 void
-bifang_release_worker(Oid database, BifangWorkerRole role)
+bifang_release_worker(void)
 {
-	LOCKTAG tag = tag_of(database, (uint32) role, LOCK_WORKER);
+	LOCKTAG tag = tag_of(InvalidOid, 0, LOCK_WORKER);
 
 	LockRelease(&tag, ExclusiveLock, true);
-}
-
-/* Two who look at once see nobody. */
-bool
-bifang_has_worker(Oid database, BifangWorkerRole role)
-{
-	return !is_free(tag_of(database, (uint32) role, LOCK_WORKER), ShareLock, true);
 }
 
 bool
@@ -497,6 +490,5 @@ bifang_maintenance_runs(void)
 	const bool is_minded = form->datallowconn && !form->datistemplate;
 
 	ReleaseSysCache(tuple);
-	return is_minded && (bifang_has_worker(InvalidOid, BIFANG_ROLE_WORKER) ||
-						 bifang_has_worker(MyDatabaseId, BIFANG_ROLE_WORKER));
+	return is_minded && !is_free(tag_of(InvalidOid, 0, LOCK_WORKER), ShareLock, true);
 }

@@ -137,16 +137,9 @@ extern void bifang_unlock_ledger(int64 ledger_id);
 extern void bifang_reserve_ledger(int64 ledger_id);
 extern void bifang_release_ledger(int64 ledger_id);
 
-/* A launcher holds WORKER while it can run jobs, and LAUNCHER if start_worker() has begun it. The
- * one of all databases has the database InvalidOid. False: somebody else has it. */
-typedef enum BifangWorkerRole
-{
-	BIFANG_ROLE_WORKER,
-	BIFANG_ROLE_LAUNCHER
-} BifangWorkerRole;
-extern bool bifang_claim_worker(Oid database, BifangWorkerRole role);
-extern void bifang_release_worker(Oid database, BifangWorkerRole role);
-extern bool bifang_has_worker(Oid database, BifangWorkerRole role);
+/* The launcher holds this lock while it can run jobs. False: somebody else has it. */
+extern bool bifang_claim_worker(void);
+extern void bifang_release_worker(void);
 /* Does a launcher run the jobs of this database? */
 extern bool bifang_maintenance_runs(void);
 

@@ -55,9 +55,7 @@ my @cases = (
 			"SELECT sum(n * id) FROM (SELECT id, row_number() OVER (PARTITION BY customer ORDER BY id DESC) AS n FROM h WHERE $_) s" ])
 	} 'true', $good);
 
-# In the first session, the statement itself loads the library.
-my @sessions = (q{}, map { "$_" }
-	q{}, q{SET work_mem = '64kB'}, q{SET bifang.vector_aggregates = off; SET work_mem = '64kB'}, 'SET enable_hashjoin = off; SET enable_hashagg = off');
+my @sessions = (q{}, q{SET work_mem = '64kB'}, q{SET bifang.vector_aggregates = off; SET work_mem = '64kB'}, 'SET enable_hashjoin = off; SET enable_hashagg = off');
 for my $case (@cases)
 {
 	my $expected = output_of($case->[1] =~ s/orders/h/grx);

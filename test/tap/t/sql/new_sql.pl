@@ -193,8 +193,7 @@ if ($major >= 19)
 {
 	$node->safe_psql('postgres', q{CREATE FOREIGN TABLE wide (n bigint) SERVER lake; INSERT INTO wide VALUES (1e12);
 		CREATE FOREIGN TABLE narrow (n int NOT NULL) SERVER lake OPTIONS ("table" 'wide', out_of_range 'null')});
-	my (undef, $out, $err) = outcome($node, 'SELECT count(n) FROM narrow;' x 2);
-	like("$err $out", qr/\A[^\n]*may\ overlook\ NULLs(?!.*WARNING).*\n0\z/sx, 'only the query that loads the library relies on NOT NULL, and warns');
+	is($node->safe_psql('postgres', 'SELECT count(n) FROM narrow'), 0, 'a query does not rely on NOT NULL of a column that reads NULLs');
 }
 
 if ($major >= 18)

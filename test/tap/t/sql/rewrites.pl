@@ -363,7 +363,7 @@ for my $flush (q{}, q{SELECT FROM bifang.flush('fed')})
 }
 like(error_of('SET client_min_messages = notice; ALTER TABLE fed ALTER n TYPE numeric'), qr/will read numeric column "n" as a string/, 'plain numeric gets its notice');
 is(sql(q{ALTER TABLE fed ADD u int; UPDATE fed SET u = 5; ALTER TABLE fed ADD PRIMARY KEY (u); SELECT n FROM fed WHERE u = 5}), 1, 'a column that was filled later becomes the key');
-is(sql('ALTER TABLE fed DROP CONSTRAINT fed_pkey; INSERT INTO fed (u) VALUES (5); SELECT count(*) FROM fed WHERE u = 5'), 2, 'a session that has not loaded the library drops the key');
+is(sql('ALTER TABLE fed DROP CONSTRAINT fed_pkey; INSERT INTO fed (u) VALUES (5); SELECT count(*) FROM fed WHERE u = 5'), 2, 'a new session drops the key');
 is(sql(q{ALTER TABLE fed ADD c text, ADD b bit(3)[]; UPDATE fed SET c = 'abc', b = '{101}'; ALTER TABLE fed ALTER c TYPE char(2) USING c::char(2); ALTER TABLE fed ALTER b TYPE bit(2)[] USING b::bit(2)[]; SELECT DISTINCT c, b FROM fed}),
 	'ab|{10}', 'a written cast cuts the values');
 

@@ -93,12 +93,6 @@ SKIP:
 	is(sql($query), '1,5|60000', 'and all of them right while the backend changes the locale');
 }
 
-# The lock table takes all spare shared memory, and keeps it.
-$node->restart;
-my $fill = q{DO 'BEGIN FOR i IN 1 .. 10000000 LOOP PERFORM pg_advisory_xact_lock(i); END LOOP; END'};
-like((outcome($node, $fill))[2], qr/out of shared memory/, 'the lock table has overflowed');
-is(sql('SELECT count(s) FROM t'), 1992, 'queries work without spare shared memory');
-
 # This is what an interrupted DROP DATABASE leaves. Workers are started in the order of the databases' rows.
 sql(q{CREATE DATABASE invalid; UPDATE pg_database SET datconnlimit = -2 WHERE datname = 'invalid'; CREATE DATABASE later});
 $node->safe_psql('later', 'CREATE EXTENSION bifang_fdw');

@@ -3,7 +3,7 @@
  * when it starts.
  *
  * The plan may be a cached one, so a copy is changed. That way each execution follows the settings
- * and privileges of its own moment, and a session's first query needs no preloading.
+ * and privileges of its own moment.
  */
 #include "pg/query/hooks.h"
 
