@@ -28,6 +28,13 @@ UPDATE bifang.release SET version = '0.7';
 
 -- Objects that are gone ---------------------------------------------------------------------------
 
+DROP TABLE bifang.kept_table;
+DROP FUNCTION bifang.is_current("any");
+
+DELETE FROM bifang.restored_table;
+COMMENT ON TABLE bifang.restored_table IS
+	'The foreign tables that a restore has created, with the release that may have dumped them, until the dump''s data ends.';
+
 -- Preloading --------------------------------------------------------------------------------------
 
 DROP FUNCTION bifang.start_worker();

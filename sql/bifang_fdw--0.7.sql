@@ -1,7 +1,7 @@
 /*
  * sql/bifang_fdw--0.7.sql: all objects of version 0.7, for CREATE EXTENSION.
  *
- * bifang_fdw--0.6--0.7.sql must lead to the same objects; test/tap/t/upgrade/update.pl compares them.
+ * bifang_fdw--0.6--0.7.sql must lead to the same objects; test/upgrade/objects.pl compares them.
  * The C code reads columns by position, so a new column goes last in both.
  */
 
@@ -675,19 +675,12 @@ COMMENT ON TABLE bifang.release IS 'The version of the extension, which tells a 
 INSERT INTO bifang.release VALUES ('0.7');
 SELECT pg_catalog.pg_extension_config_dump('bifang.release', '');
 
-CREATE TABLE bifang.kept_table (
-	table_id bigint NOT NULL,
-	kept_at timestamptz NOT NULL
-) USING heap;
-COMMENT ON TABLE bifang.kept_table IS 'Not used since release 0.6.';
-REVOKE ALL ON bifang.kept_table FROM PUBLIC;
-
 CREATE TABLE bifang.restored_table (
 	foreign_table oid PRIMARY KEY,
 	release integer NOT NULL
 ) USING heap;
 COMMENT ON TABLE bifang.restored_table IS
-	'The foreign tables that the last restore created, with the release that may have dumped them. A dump that names the current version leaves no rows.';
+	'The foreign tables that a restore has created, with the release that may have dumped them, until the dump''s data ends.';
 COMMENT ON COLUMN bifang.restored_table.release IS
 	'The oldest release that can have written the dump, as 100 * major + minor. 0 if nothing is known.';
 REVOKE ALL ON bifang.release, bifang.restored_table FROM PUBLIC;
@@ -923,13 +916,6 @@ CREATE EVENT TRIGGER bifang_mirror_command ON ddl_command_start
 	EXECUTE FUNCTION bifang.on_mirror_command();
 COMMENT ON EVENT TRIGGER bifang_mirror_command IS 'Keeps mirrors from failing the commands of their sources.';
 ALTER EVENT TRIGGER bifang_mirror_command ENABLE ALWAYS;
-
--- Feeds of changes --------------------------------------------------------------------------------
-
-CREATE FUNCTION bifang.is_current(VARIADIC "any") RETURNS boolean
-	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_is_current';
-COMMENT ON FUNCTION bifang.is_current("any") IS
-	'The filter that hid replaced rows in the plans of fed tables up to release 0.5. It cannot be called directly.';
 
 -- What tools see ----------------------------------------------------------------------------------
 

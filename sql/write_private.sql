@@ -1,4 +1,4 @@
--- By default the metadata has no branch bifang, and everything works as it does with one.
+-- The metadata has no branch bifang, and the table has its history all the same.
 SET client_min_messages = warning;
 CREATE SCHEMA pv;
 SET search_path = pv, public;
@@ -26,53 +26,36 @@ END$$;
 CREATE FUNCTION private_files(t regclass, pattern text) RETURNS bigint LANGUAGE sql AS
 	$$ SELECT count(*) FROM pg_ls_dir(replace(metadata(t)->>'location', 'file://', '') || '/_bifang', true, false) f WHERE f ~ pattern $$;
 
--- The same steps on a table of each kind; after each one the points in time are noted.
-CREATE FOREIGN TABLE shown (id int, p int) SERVER pv OPTIONS (partition_by 'p', logical_files 'branch');
+-- After each step the points in time are noted.
 CREATE FOREIGN TABLE hidden (id int, p int) SERVER pv OPTIONS (partition_by 'p');
-CREATE FOREIGN TABLE switched (id int, p int) SERVER pv OPTIONS (partition_by 'p', logical_files 'branch');
 CREATE TABLE points (step int, t regclass, snapshot bigint, moment timestamptz, position text, ids text);
 CREATE PROCEDURE step(n int, statement text, optimize bool = false) LANGUAGE plpgsql AS $$
 DECLARE
-	t regclass;
+	t regclass := 'hidden';
 	snapshot bigint;
 BEGIN
-	FOREACH t IN ARRAY '{shown,hidden,switched}'::regclass[] LOOP
-		EXECUTE format(statement, t);
-		COMMIT;
-		snapshot := (bifang.commit(t)).snapshot_id;
-		PERFORM bifang.optimize(t) WHERE optimize;
-		COMMIT;
-		INSERT INTO points VALUES (n, t, snapshot, clock_timestamp(), bifang.position(t), ids(t));
-		PERFORM pg_sleep(0.002);
-	END LOOP;
+	EXECUTE format(statement, t);
+	COMMIT;
+	snapshot := (bifang.commit(t)).snapshot_id;
+	PERFORM bifang.optimize(t) WHERE optimize;
+	COMMIT;
+	INSERT INTO points VALUES (n, t, snapshot, clock_timestamp(), bifang.position(t), ids(t));
+	PERFORM pg_sleep(0.002);
 END$$;
-SELECT count(bifang.set_property(t, 'commit.manifest.min-count-to-merge', '2')) FROM unnest('{shown,hidden,switched}'::regclass[]) t;
+SELECT count(bifang.set_property('hidden', 'commit.manifest.min-count-to-merge', '2'));
 CALL step(1, 'INSERT INTO %s VALUES (1, 1), (2, 2)');
 CALL step(2, 'INSERT INTO %s VALUES (3, 1)', true);
 CALL step(3, 'INSERT INTO %s VALUES (4, 1), (5, 2)');
-ALTER FOREIGN TABLE switched OPTIONS (SET logical_files 'private');
-SELECT seen('shown'), seen('hidden'), seen('switched');
 CALL step(4, 'DELETE FROM %s WHERE id IN (1, 4)');
 CALL step(5, 'UPDATE %s SET id = id + 10 WHERE p = 2', true);
 CALL step(6, 'INSERT INTO %s VALUES (6, 1)');
-ALTER FOREIGN TABLE switched OPTIONS (SET logical_files 'branch');
 CALL step(7, 'INSERT INTO %s VALUES (7, 3)');
 CALL step(8, 'INSERT INTO %s VALUES (8, 3)');
-SELECT seen('hidden'), seen('switched') ~ 'bifang,main';
+SELECT seen('hidden');
 SELECT step, min(ids), count(DISTINCT ids), bool_and(ids(t, 'as_of_snapshot', snapshot::text) = ids), bool_and(ids(t, 'as_of_timestamp', moment::text) = ids),
 	count(DISTINCT coalesce(ids(t, 'changes_since', position), '')), min(ids(t, 'changes_since', position)) FROM points GROUP BY step ORDER BY step;
 SELECT ids('hidden', 'ref', 'bifang'), ids('hidden', 'ref', 'main'), (SELECT count(*) FROM bifang.files('hidden') WHERE format = 'log');
-SELECT count(*) FROM unnest('{hidden,switched}'::regclass[]) t, bifang.check(t);
-
--- Our own functions show the same of both kinds, also of one snapshot of the branch.
-CREATE FUNCTION shows(t regclass, ref text) RETURNS text[] LANGUAGE sql AS $$
-	SELECT set_config('bifang.ref', ref, true);
-	SELECT ARRAY(SELECT concat(sequence_number, operation, refs, summary->'total-records') FROM bifang.snapshots(t) ORDER BY sequence_number)
-		|| ARRAY(SELECT name || kind FROM bifang.refs(t) ORDER BY 1) || ARRAY(SELECT is_current_ancestor::text FROM bifang.history(t))
-		|| ARRAY(SELECT concat(content, sequence_number, added_rows, existing_rows, deleted_rows) FROM bifang.manifests(t) ORDER BY 1)
-		|| ARRAY(SELECT concat(format, partition, rows, sequence_number) FROM bifang.files(t) ORDER BY 1)
-		|| ARRAY(SELECT concat(form, rows) FROM bifang.manifest(t) ORDER BY 1) $$;
-SELECT ref, shows('hidden', ref) = shows('shown', ref) FROM unnest('{"",main,bifang}'::text[]) ref;
+SELECT count(*) FROM bifang.check('hidden');
 
 -- Expiry keeps the snapshot of main on which a private snapshot was made.
 CREATE FOREIGN TABLE based (id int) SERVER pv;
@@ -107,32 +90,15 @@ CALL sweep();
 RESET bifang.garbage_grace;
 SELECT private_files('hidden', '^_snap'), ids('hidden'), ids('hidden', 'ref', 'bifang');
 
--- A second foreign table without the option changes nothing; a server's option reaches its tables.
-CREATE FOREIGN TABLE second (id int, p int) SERVER pv OPTIONS ("table" 'hidden');
-INSERT INTO second VALUES (9, 1);
-SELECT rows, seen('second') FROM bifang.commit('second');
-ALTER SERVER pv OPTIONS (ADD logical_files 'branch');
-CREATE FOREIGN TABLE later (id int) SERVER pv;
-INSERT INTO later VALUES (1);
-SELECT rows, seen('later'), seen('hidden') ~ 'bifang,main' FROM bifang.commit('later');
-ALTER SERVER pv OPTIONS (DROP logical_files);
-SELECT seen('later'), seen('hidden'), ids('hidden');
+INSERT INTO hidden VALUES (9, 1);
+SELECT rows, seen('hidden') FROM bifang.commit('hidden');
 
--- A table of an earlier release lacks two properties. It shows the branch unless an option hides it, even if it has never been written.
+-- A table of an earlier release lacks two properties. Its first commit hides the branch.
 CREATE FOREIGN TABLE earlier (id int) SERVER pv;
 SELECT jsonb_build_object('properties', (metadata('earlier')->'properties') - '{bifang.private-branch,bifang.private-by-default}'::text[]) AS properties \gset
 CALL rewrite_metadata('pv', 'earlier', '', :'properties');
 INSERT INTO earlier VALUES (1);
 SELECT rows, seen('earlier') FROM bifang.commit('earlier');
-ALTER FOREIGN TABLE earlier OPTIONS (ADD logical_files 'private');
-SELECT seen('earlier');
-ALTER FOREIGN TABLE earlier OPTIONS (DROP logical_files);
-SELECT seen('earlier');
-
--- A tag must not lose its snapshot.
-SELECT jsonb_build_object('refs', m->'refs' || jsonb_build_object('kept', m->'refs'->'bifang' || '{"type": "tag"}')) AS refs FROM metadata('shown') m \gset
-CALL rewrite_metadata('pv', 'shown', '', :'refs');
-SELECT regexp_replace(failure($$ALTER FOREIGN TABLE shown OPTIONS (SET logical_files 'private')$$), '\d{6,}', 'N');
 
 -- Without the branch's file the rows are read from the log, and are committed again.
 SELECT jsonb_build_object('properties', metadata('hidden')->'properties' || '{"bifang.private-branch": "1"}') AS properties \gset

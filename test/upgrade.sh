@@ -1,7 +1,7 @@
 #!/bin/bash
 # Upgrades from real releases: each is built from its commit, stores data, and today's code opens it.
 #   test/upgrade.sh [VERSION ...]     all of test/upgrade/releases by default; "newest" is the last of them
-#   PARTS="programs tap_files"        runs only those files of test/upgrade
+#   PARTS="objects manual"           runs only those files of test/upgrade
 # Ends with `N passed, N failed, N skipped`. It needs the git history, and skips a release whose commit is missing.
 # shellcheck source=test/lib.sh
 . "$(dirname "$0")/lib.sh"
@@ -11,9 +11,10 @@ releases=$RUN/releases
 log=$OUT/test/upgrade.log
 mkdir -p "$releases" "$(dirname "$log")"
 
+last=$(tail -1 test/upgrade/releases | cut -d' ' -f1)
 case ${1:-} in
 	"") wanted=$(cut -d' ' -f1 test/upgrade/releases) ;;
-	newest) wanted=$(tail -1 test/upgrade/releases | cut -d' ' -f1) ;;
+	newest) wanted=$last ;;
 	*) wanted=$* ;;
 esac
 built=() skipped=0
@@ -32,16 +33,15 @@ done
 : >"$log"
 status=0
 if [ ${#built[@]} -gt 0 ]; then
-	rm -rf "$releases/today" "$releases/upgrade"
+	rm -rf "$releases/today"
 	mkdir -p "$releases/today"
 	cp "$PGLIB/bifang_fdw.so" bifang_fdw.control "$releases/today/"
-	cp -r sql expected "$releases/today/"
-	cp -r test/upgrade "$releases/"
+	cp -r sql "$releases/today/"
 	chmod -R a+rX "$releases"
 	files=()
 	for part in ${PARTS:-}; do files+=("test/upgrade/$part.pl"); done
 	[ ${#files[@]} -gt 0 ] || files=(test/upgrade/*.pl)
-	BIFANG_RELEASES=$releases BIFANG_VERSIONS="${built[*]}" BIFANG_STAGE=$STAGE \
+	BIFANG_RELEASES=$releases BIFANG_VERSIONS="${built[*]}" BIFANG_LAST_VERSION=$last BIFANG_STAGE=$STAGE \
 		TAP_DIR=tap-upgrade test/tap.sh "${files[@]}" >"$log" 2>&1 || status=1
 fi
 skips=$(grep -cE '^ok .*# skip|^1\.\.0 # SKIP' "$log")

@@ -177,9 +177,6 @@ bf_options_check_catalog(const BfGivenOption *options, BfRefusal *r)
 		BF_TRY(check_headers(bf_given_value(options, "catalog_headers"), r));
 	if (is(bf_given_value(options, "catalog_auth"), "sigv4"))
 		BF_TRY(require(options, "catalog_region", "catalog_auth", "sigv4", r));
-	if (is(bf_given_value(options, "logical_files"), "branch"))
-		return bf_refuse(r, BF_REFUSED_VALUE, "An outside catalog gets only branch main.", NULL,
-						 "logical_files 'branch' cannot be used with catalog '%s'", catalog);
 	return BF_OK;
 }
 

@@ -153,8 +153,6 @@ bf_options_flat(const BfTableOptions *o, BfFlatOptions *out, BfRefusal *r)
 						   .allows_narrow = o->missing_columns != BF_MISSING_ERROR,
 						   .needs_names = o->match_by_name,
 						   .keeps_empty_rows = o->keep_empty_rows,
-						   .trusts_titles =
-							   o->compatibility == BF_RULES_0_2 || o->compatibility == BF_RULES_0_4,
 						   .record_bytes_max = BF_FLAT_RECORD_BYTES_MAX,
 						   .chunk_bytes = BF_FLAT_CHUNK_BYTES};
 	set_inferred_apart(o, out);

@@ -71,7 +71,6 @@
 #define BF_OPTION_TYPE_CATALOG BfCatalogType
 #define BF_OPTION_TYPE_CATALOG_AUTH BfCatalogAuth
 #define BF_OPTION_TYPE_REGISTRY_AUTH BfRegistryAuth
-#define BF_OPTION_TYPE_COMPATIBILITY BfCompatibility
 #define BF_OPTION_TYPE_MAINTENANCE BfMaintenance
 #define BF_OPTION_TYPE_DELIVER BfDeliver
 #define BF_OPTION_TYPE_FORMAT const char *
@@ -81,7 +80,6 @@
 #define BF_OPTION_TYPE_LAG_ACTION BfLagAction
 #define BF_OPTION_TYPE_LAKE_TYPE BfLakeType
 #define BF_OPTION_TYPE_LOG_STORAGE BfLogStorage
-#define BF_OPTION_TYPE_LOGICAL_FILES BfLogicalFilesMode
 #define BF_OPTION_TYPE_ON_CONFLICT BfOnConflict
 #define BF_OPTION_TYPE_TEXT_POLICY BfTextPolicy
 #define BF_OPTION_TYPE_RANGE_POLICY BfRangePolicy
@@ -108,10 +106,6 @@
 	X(location, "location", LOCATION, ON_TABLE | ON_IMPORT, \
 	  NO_DEFAULT, READERS, ALL, \
 	  "{locations}")                                                                               \
-	X(compatibility, "compatibility", COMPATIBILITY, ON_SERVER | ON_TABLE | ON_IMPORT, \
-	  VALUE("current"), ANYONE, ALL, \
-	  "The release whose rules apply to file names, titles, record members, renames, imports "     \
-	  "and engines' rights. An upgrade sets it, so that existing objects keep their meaning.")     \
 	X(ns, "namespace", TEXT, ON_TABLE, \
 	  TOLD("the schema's name at creation"), ANYONE, LAKES, \
 	  "Namespace of the lake table in the server's catalog.")                                      \
@@ -168,11 +162,8 @@
 	  VALUE("auto"), ANYONE, LAKES, \
 	  "Whether large writes skip the log and go straight to Parquet. With auto they do if the "    \
 	  "warehouse is outside the data directory, unless the option log_storage is wal.")            \
-	X(logical_files, "logical_files", LOGICAL_FILES, ON_SERVER | ON_TABLE, \
-	  TOLD("private, or branch for lake tables from before release 0.5"), ANYONE, LAKES, \
-	  "Whether other engines see the branch bifang and its logical files in the metadata.")        \
 	X(alter_columns, "alter_columns", ALTER_COLUMNS, ON_SERVER | ON_TABLE, \
-	  TOLD("local for tables from release 0.1, else lake"), ANYONE, LAKES, \
+	  VALUE("lake"), ANYONE, LAKES, \
 	  "Whether DROP COLUMN and RENAME COLUMN also change the lake table.")                         \
 	X(partition_by, "partition_by", TEXT, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, LAKES, \

@@ -32,19 +32,9 @@ typedef enum BfLagAction
 
 typedef enum BfAlterColumns
 {
-	BF_ALTER_AS_MADE, /* by the version that made the lake table */
 	BF_ALTER_LAKE,
 	BF_ALTER_LOCAL
 } BfAlterColumns;
-
-/* Whose rules a table follows, where releases differ (docs/upgrading.md). */
-typedef enum BfCompatibility
-{
-	BF_RULES_CURRENT,
-	BF_RULES_0_2,
-	BF_RULES_0_4,
-	BF_RULES_0_5
-} BfCompatibility;
 
 typedef enum BfDirectLoad
 {
@@ -66,13 +56,6 @@ typedef enum BfLogStorage
 	BF_LOG_FILES,
 	BF_LOG_WAL
 } BfLogStorage;
-
-typedef enum BfLogicalFilesMode
-{
-	BF_LOGICAL_AS_IS, /* as the lake table has it */
-	BF_LOGICAL_BRANCH,
-	BF_LOGICAL_PRIVATE
-} BfLogicalFilesMode;
 
 typedef enum BfOnConflict
 {

@@ -82,11 +82,11 @@ def create(database, rest_port):
     subprocess.run(["createdb", database], check=True)
     s = Session(database)
     own = f"warehouse '{peers.WORK}/lake/{database}"
-    builtin = "logical_files 'private'" if database == "first" else (
-        f"catalog 'sql', catalog_host '127.0.0.1', catalog_port '{os.environ['PGPORT']}', catalog_dbname 'first', "
+    builtin = "" if database == "first" else (
+        f", catalog 'sql', catalog_host '127.0.0.1', catalog_port '{os.environ['PGPORT']}', catalog_dbname 'first', "
         "catalog_schema 'bifang', catalog_name 'builtin'")
     s(f"""CREATE EXTENSION bifang_fdw;
-        CREATE SERVER builtin FOREIGN DATA WRAPPER bifang_fdw OPTIONS ({own}_builtin', {builtin});
+        CREATE SERVER builtin FOREIGN DATA WRAPPER bifang_fdw OPTIONS ({own}_builtin'{builtin});
         CREATE SERVER rest FOREIGN DATA WRAPPER bifang_fdw
             OPTIONS ({own}_rest', catalog 'rest', catalog_uri 'http://127.0.0.1:{rest_port}', catalog_timeout '60');
         CREATE USER MAPPING FOR PUBLIC SERVER builtin OPTIONS (user 'postgres')""")

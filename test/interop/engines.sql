@@ -52,10 +52,6 @@ SELECT bifang.set_property('spread', 'write.data.path', :'lake' || '/elsewhere')
 INSERT INTO spread SELECT i, i % 2 FROM generate_series(1, 10) i;
 SELECT flushed('spread');
 DELETE FROM spread WHERE id = 3;
-CREATE FOREIGN TABLE shown (id int, p int) SERVER lake OPTIONS (partition_by 'p', logical_files 'branch');
-INSERT INTO shown SELECT i, i % 2 FROM generate_series(1, 10) i;
-SELECT flushed('shown');
-UPDATE shown SET id = -id WHERE id < 4;
 CREATE FOREIGN TABLE third (id int) SERVER lake;
 SELECT bifang.set_property('third', 'format-version', '3');
 INSERT INTO third VALUES (1), (2);

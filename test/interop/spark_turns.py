@@ -207,11 +207,10 @@ def their_choices():
 
 def private_branch():
     """What looks at all snapshots works, and their maintenance leaves our hidden files alone."""
-    ours("CREATE FOREIGN TABLE hidden (id int) SERVER lake OPTIONS (logical_files 'branch')", "INSERT INTO hidden VALUES (1)")
+    ours("CREATE FOREIGN TABLE hidden (id int) SERVER lake", "INSERT INTO hidden VALUES (1)")
     flush("hidden")
     ours("INSERT INTO hidden VALUES (2)", "SELECT bifang.commit('hidden')")
-    check("a visible branch", "LOG" in failure("SELECT * FROM lake.public.hidden.all_files"), True)
-    ours("ALTER FOREIGN TABLE hidden OPTIONS (SET logical_files 'private')", "INSERT INTO hidden VALUES (3)", "SELECT bifang.commit('hidden')")
+    ours("INSERT INTO hidden VALUES (3)", "SELECT bifang.commit('hidden')")
     check("refs", theirs("SELECT name FROM lake.public.hidden.refs"), ["main"])
     check("all files", theirs("SELECT file_format FROM lake.public.hidden.all_files"), ["PARQUET"])
     check("by time", theirs("SELECT id FROM hidden TIMESTAMP AS OF '2100-01-01'"), ["1"])

@@ -222,7 +222,7 @@ def check_reflection():
 
 def check_moved():
     """Entries that another engine has made Parquet of, while a logical file still names them, count once."""
-    sql("CREATE FOREIGN TABLE moved (id bigint) SERVER lake OPTIONS (logical_files 'branch')")
+    sql("CREATE FOREIGN TABLE moved (id bigint) SERVER lake")
     sql("INSERT INTO moved SELECT generate_series(0, 9)")
     check("in the lake", one("SELECT rows FROM bifang.commit('moved')"), (10,))
     ledger = one("SELECT ledger_id FROM bifang.ledgers WHERE table_name = 'moved'")[0]

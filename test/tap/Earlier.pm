@@ -9,11 +9,12 @@ use File::Copy;
 use File::Path qw(make_path);
 use PostgreSQL::Test::Utils;
 
-our @EXPORT_OK = qw(make_sources readers readings names namings $OF_SECOND $OF_THIRD $NAMES_OF_SECOND);
+our @EXPORT_OK = qw(make_sources readers readings named_in accept_new_rules $OF_SECOND $OF_THIRD $CONVERTED);
 
 our $OF_SECOND = 'folder=1 pattern=2 stars=1 id= at=00:00:00.678';
 our $OF_THIRD = 'folder=3 pattern=1 stars=2 id=7 at=00:00:01';
-our $NAMES_OF_SECOND = 'given=1 imported=1 aliased=1 shared=1 renamed=1 new_name=0 old_name=1';
+# No option has the old rules of `pattern` and `records`, so these two tables are named.
+our $CONVERTED = 'folder=1 pattern=1 stars=1 id=7 at=00:00:01';
 
 # A segment of Kafka's oldest message format.
 sub segment
@@ -57,34 +58,22 @@ sub readings
 	return $node->safe_psql($database, qq{SET TimeZone = 'UTC'; SELECT concat_ws(' ', $files, concat('id=', max(id)), 'at=' || max(at)::time) FROM $schema.records});
 }
 
-# Lake tables of one row, whose foreign tables have or will get other names.
-sub names
+# A restored table that would read other files refuses until its owner agrees. Returns whether it has refused.
+sub accept_new_rules
 {
-	return q{CREATE SCHEMA sales; CREATE SCHEMA copies;
-		CREATE FOREIGN TABLE given (id int) SERVER lake OPTIONS (namespace 'sales');
-		CREATE FOREIGN TABLE sales.imported (id int) SERVER lake;
-		CREATE FOREIGN TABLE alias (id int) SERVER lake OPTIONS ("table" 'aliased');
-		CREATE FOREIGN TABLE shared (id int) SERVER lake;
-		CREATE FOREIGN TABLE sharer (id int) SERVER lake OPTIONS (namespace 'public', "table" 'shared');
-		CREATE FOREIGN TABLE renamed (id int) SERVER lake;
-		CREATE FOREIGN TABLE old_name (id int) SERVER lake;}
-		. join(q{}, map { "INSERT INTO $_ VALUES (1);" } qw(given sales.imported alias shared renamed old_name)) . q{
-		DROP FOREIGN TABLE sales.imported;
-		IMPORT FOREIGN SCHEMA sales LIMIT TO (imported) FROM SERVER lake INTO copies;};
+	my ($node, $database, $table) = @_;
+	my $refuses = ($node->psql($database, "TABLE $table"))[2] =~ /rules\ of\ release\ 0[.]2.*HINT:.*drop\ its\ option/sx;
+
+	$node->safe_psql($database, "ALTER FOREIGN TABLE $table OPTIONS (DROP compatibility)") if $refuses;
+	return $refuses;
 }
 
-# The caller has renamed `renamed` to `renamed_old`. Nothing is changed for good.
-sub namings
+# The tables that the WARNINGs of an update or a restore name.
+sub named_in
 {
-	my ($node, $database) = @_;
-	my $counts = join ', ', map { "(SELECT '${\ s/.*[.]|_old\z//grx }=' || count(*) FROM $_)" } qw(given sales.imported aliased shared renamed_old new_name old_name);
+	my ($messages) = @_;
 
-	return $node->safe_psql($database, qq{BEGIN;
-		ALTER FOREIGN TABLE old_name RENAME TO new_name;
-		DROP FOREIGN TABLE given, copies.imported, alias, shared, new_name;
-		CREATE FOREIGN TABLE given (id int) SERVER lake OPTIONS (namespace 'sales');}
-		. join(q{}, map { "CREATE FOREIGN TABLE $_ (id int) SERVER lake;" } qw(sales.imported aliased shared renamed new_name old_name))
-		. "TRUNCATE renamed; SELECT concat_ws(' ', $counts); ROLLBACK");
+	return join q{ }, sort $messages =~ /WARNING:\ \ foreign\ table\ (\S+)\ may\ read\ other\ rows/gx;
 }
 
 1;

@@ -12,11 +12,13 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
-our @EXPORT_OK = qw(versions needs_versions old_node install switch_to);
+our @EXPORT_OK = qw(versions is_last needs_versions old_node install switch_to);
 
 my %place;
 
 sub versions { return split q{ }, $ENV{BIFANG_VERSIONS} // q{}; }
+
+sub is_last { my ($version) = @_; return ($version // q{}) eq ($ENV{BIFANG_LAST_VERSION} // 'none'); }
 
 sub needs_versions
 {

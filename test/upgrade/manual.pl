@@ -4,11 +4,10 @@ use warnings;
 use PostgreSQL::Test::Cluster;
 use PostgreSQL::Test::Utils;
 use Test::More;
-use Release qw(versions);
+use Release qw(versions is_last);
 
-my ($version) = reverse grep { $_ ge '0.4' } versions();
+my $version = (versions())[-1];
 
-plan skip_all => 'needs release 0.4 or a later one: make test-upgrade' if !$version;
+plan skip_all => 'needs the last release: make test-upgrade' if !is_last($version);
 local $ENV{MANUAL} = "$ENV{BIFANG_RELEASES}/$version";
-local $ENV{PAGES_APART} = $version eq '0.4';
 do "$ENV{TESTDIR}/t/manual/examples.pl" // die "manual/examples.pl: $@ $!\n";

@@ -5,7 +5,7 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 use Mirrors qw(allow_mirrors difference_query);
-use Release qw(versions old_node install switch_to);
+use Release qw(versions is_last old_node install switch_to);
 use StorePeer qw(start_store);
 
 my $node;
@@ -91,7 +91,7 @@ sub check_third
 	check_keys('postgres');
 	sql(q{SELECT bifang.ingest('mirror')});
 	is(sql(difference_query('source', 'mirror')), '90|0|0', 'the mirror goes on where it was');
-	sql(q{SELECT bifang.undrop_table('lake', 'public', 'dropped'); CREATE FOREIGN TABLE dropped (i int) SERVER lake});
+	sql(q{SELECT bifang.undrop_table('lake', 'public', 'dropped'); CREATE FOREIGN TABLE dropped (i int) SERVER lake OPTIONS ("table" 'dropped')});
 	is(sql('TABLE dropped'), 1, 'a dropped table comes back');
 	return;
 }
@@ -106,13 +106,18 @@ sub check_before_update
 		'DROP FOREIGN TABLE TABLE', map { "SELECT bifang.$_('TABLE')" } qw(commit roll offload flush optimize expire check));
 	my @script = (
 		(map { s/(?<!FOREIGN\ )TABLE/$tables[0]/grx } @statements), (map { s/(?<!FOREIGN\ )TABLE/keyed/grx } grep { $version ge '0.3' } @statements),
-		'CREATE FOREIGN TABLE x (i int) SERVER lake', 'CREATE TABLE x (i int); ALTER TABLE x ADD j int; DROP TABLE x', 'TABLE bifang.tables', 'TABLE bifang.lag',
+		'CREATE FOREIGN TABLE x (i int) SERVER lake', 'TABLE bifang.tables', 'TABLE bifang.lag',
 		'SELECT bifang.remove_garbage()', $version ge '0.3' ? (q{SELECT bifang.ingest('mirror')}, 'TABLE cataloged', 'TABLE stored', 'TABLE bifang.mirrors') : ());
 	my (undef, $out, $err) = outcome($node, join(q{}, map { "BEGIN; $_; ROLLBACK;\n" } @script) . q{SELECT 'alive'}, on_error_stop => 0);
 	my @unexplained = grep { /\AERROR/x && !/ALTER\ EXTENSION|is\ aborted|function\ bifang[.]\w+[(]unknown[)]\ does\ not|relation\ "bifang.lag"/x } split /^psql:\S+\ /mx, $err;
 
 	like($out, qr/alive\z/x, "$version: nothing crashes before the update");
 	is(join(q{}, @unexplained), q{}, "$version: each error says what to do");
+	is(error_of(q{CREATE SCHEMA s; CREATE TYPE s.e AS ENUM ('a'); CREATE TABLE s.x (i int PRIMARY KEY, e s.e); ALTER TABLE s.x ADD j int; ALTER TYPE s.e RENAME VALUE 'a' TO 'b';
+		CREATE INDEX ON s.x (j); CREATE VIEW s.v AS TABLE s.x; CREATE ROLE r; GRANT SELECT ON s.x TO r; INSERT INTO s.x VALUES (1); VACUUM ANALYZE s.x; TRUNCATE s.x;
+		COMMENT ON TABLE s.x IS 'x'; ALTER TABLE s.x RENAME TO y; ALTER SCHEMA s RENAME TO z; DROP VIEW z.v; DROP TABLE z.y; DROP TYPE z.e; DROP SCHEMA z; DROP ROLE r}),
+		q{}, "$version: heap tables are not affected");
+	is(differing(), q{}, "$version: the last release's tables are served") if is_last($version);
 	return;
 }
 
@@ -157,11 +162,8 @@ sub store
 sub check_options
 {
 	my ($version, $database) = @_;
-	my %options = ('0.1' => 'alter_columns=local compatibility=0.2 direct_load=false', '0.2' => 'compatibility=0.2 direct_load=false', '0.3' => 'direct_load=false',
-		'0.4' => 'key_column=i', '0.5' => 'key_column=i');
 
-	is(sql(q{SELECT string_agg(o, ' ' ORDER BY o) FROM pg_foreign_table, unnest(ftoptions) o WHERE ftrelid = 'embedded'::regclass AND o !~ '^(namespace|table)='},
-		$database), $options{$version} // q{}, "$version: a table has the rules of its release ($database)");
+	is(sql(q{SELECT count(*) FROM pg_foreign_table WHERE ftoptions::text ~ 'compatibility|alter_columns|direct_load'}, $database), 0, "$version: no table has old rules ($database)");
 	return;
 }
 
@@ -195,11 +197,10 @@ for my $version (versions())
 	my $dir = PostgreSQL::Test::Utils::tempdir();
 
 	$node = old_node("stored_$version", $version);
-	if ($version ge '0.3')
-	{
-		allow_mirrors($node);
-		$node->restart;
-	}
+	# Earlier releases ran without preloading too, and then each session had a library of its own.
+	$node->append_conf('postgresql.conf', q{shared_preload_libraries = ''});
+	allow_mirrors($node) if $version ge '0.3';
+	$node->restart;
 	store($version, $dir);
 	my $position = $version eq '0.1' ? undef : sql(q{SELECT bifang.position('embedded')});
 	$node->command_ok([ 'pg_dump', '-Fc', '-f', "$dir/dump", '-d', $node->connstr('postgres') ], "$version: dumped");
@@ -219,14 +220,12 @@ for my $version (versions())
 	like($errors, qr/old\ library|could\ not\ find\ function/x, "$version: nor in it");
 	like($counts, qr/\A(\d+)\n+\1\n\z/x, "$version: which goes on reading");
 
+	$node->append_conf('postgresql.conf', 'shared_preload_libraries = bifang_fdw');
 	$node->restart;
 	like(error_of($update), qr/transaction\ "p"\ is\ prepared.*HINT/sx, "$version: no update beside a prepared transaction");
 	sql(q{COMMIT PREPARED 'p'});
 	check_before_update($version);
-	# The steps from 0.4 on each grant their new tables.
-	my $granted = qr/\S+\ INFO:\ \ role\ backup\ may\ read[^\n]*\nDETAIL:/x;
-	my $earlier = grep { $version lt $_ } qw(0.4 0.5);
-	like(error_of($update), qr/\A (?: $granted [^\n]*\n ){$earlier} $granted \ \ They\ are\ bifang[.]archived_snapshot[^\n]*\z/x, "$version: updated");
+	like(error_of($update), $version ge '0.6' ? qr/\A\z/x : qr/\A\S+\ INFO:\ \ role\ backup\ may\ read[^\n]*\nDETAIL:[^\n]*\z/x, "$version: updated");
 	$node->command_ok([ 'pg_dump', '-U', 'backup', '-f', "$dir/new", '-d', $node->connstr('postgres') ], "$version: a role that could dump still can");
 	like(slurp_file("$dir/new"), qr/^GRANT\ SELECT\ ON\ TABLE\ bifang.release\ TO\ backup/mx, "$version: and the dump has its new grants");
 	check_options($version, 'postgres');

@@ -193,11 +193,10 @@ extern BfStatus bf_ice_note_rewrite(BfArena *a, const BfIceTable *t, const char 
 extern BfStatus bf_ice_set_indexed(BfArena *a, const BfIceTable *t, const bool *is_indexed,
 								   const char **metadata_path, BfError *err) BF_MUST_CHECK;
 
-/* Hides the bifang branch from other engines, or shows it (iceberg/table/private.h). Hiding also
- * moves our files out of `metadata`, even if the branch is private already.
- * *metadata_path = NULL: the metadata needs no change. */
-extern BfStatus bf_ice_set_private(BfArena *a, const BfIceTable *t, bool hides,
-								   const char **metadata_path, BfError *err) BF_MUST_CHECK;
+/* Hides the bifang branch from other engines (iceberg/table/private.h), and moves our files out of
+ * `metadata`. *metadata_path = NULL: the metadata needs no change. */
+extern BfStatus bf_ice_make_private(BfArena *a, const BfIceTable *t, const char **metadata_path,
+									BfError *err) BF_MUST_CHECK;
 
 /* Columns ---------------------------------------------------------------------------------------
  *

@@ -21,7 +21,6 @@ typedef struct Gathering
 	const char *dir;  /* the private one, with a slash */
 	BfMap copies;	  /* by a manifest's recorded path: the number of its copy, or one of these */
 	BfMap vectors;	  /* the numbers that were looked at */
-	bool is_changed;
 } Gathering;
 
 enum
@@ -280,7 +279,6 @@ gather_snapshot(Gathering *g, const BfIceSnapshot *s, size_t at, BfError *err)
 		BF_TRY(bfi_commit_set_count(summary, BFI_MAIN_SNAPSHOT, base->id, err));
 		list.n = list.n_logical;
 	}
-	g->is_changed = true;
 	return write_list(g, s, list.entries, list.n, json, err);
 }
 
@@ -309,7 +307,7 @@ gather(Gathering *g, BfError *err)
 }
 
 BfStatus
-bfi_commit_gather(BfiCommit *c, bool *is_changed, BfError *err)
+bfi_commit_gather(BfiCommit *c, BfError *err)
 {
 	Gathering g = {.c = c};
 	BfStatus status;
@@ -324,6 +322,5 @@ bfi_commit_gather(BfiCommit *c, bool *is_changed, BfError *err)
 		return bf_arena_fail(c->arena, 0, err);
 	status = gather(&g, err);
 	bf_arena_free(g.scratch);
-	*is_changed = g.is_changed;
 	return status;
 }

@@ -174,9 +174,8 @@ extern BfStatus bfi_commit_same_files(BfiCommit *c, const char *flag, const char
 /* commit_hide.c: moves the branch from the new tree to a file of its own. */
 extern BfStatus bfi_commit_hide_branch(BfiCommit *c, BfError *err) BF_MUST_CHECK;
 
-/* commit_gather.c: copies our files from `metadata` to the private directory. *is_changed says that
- * the new tree names a copy. */
-extern BfStatus bfi_commit_gather(BfiCommit *c, bool *is_changed, BfError *err) BF_MUST_CHECK;
+/* commit_gather.c: copies our files from `metadata` to the private directory. */
+extern BfStatus bfi_commit_gather(BfiCommit *c, BfError *err) BF_MUST_CHECK;
 
 /* commit_deletes.c */
 

@@ -1,5 +1,5 @@
 /*
- * Tables that get or lose a private branch (iceberg/table/private.h).
+ * Tables that get a private branch (iceberg/table/private.h).
  */
 #include "iceberg/commit/commit_internal.h"
 #include "iceberg/table/history.h"
@@ -31,14 +31,13 @@ check_other_refs(const BfIceMetadata *m, BfError *err)
 	return BF_OK;
 }
 
-/* The branch gets a head of the new kind, with the same logical files in manifests of that kind. */
+/* The branch gets a private head, with the same logical files in private manifests. */
 static BfStatus
 switch_branch(BfiCommit *c, const char **metadata_path, BfError *err)
 {
 	BfiBranch *b = &c->branch;
 	json_t *summary;
 
-	json_object_del(json_object_get(c->root, "properties"), BF_ICE_PRIVATE_BRANCH);
 	json_object_del(json_object_get(c->root, "refs"), BF_ICE_THINNED_TAG);
 	if (b->branch_head == NULL)
 		return bfi_commit_publish(c, metadata_path, err);
@@ -52,27 +51,24 @@ switch_branch(BfiCommit *c, const char **metadata_path, BfError *err)
 }
 
 BfStatus
-bf_ice_set_private(BfArena *a, const BfIceTable *t, bool hides, const char **metadata_path,
-				   BfError *err)
+bf_ice_make_private(BfArena *a, const BfIceTable *t, const char **metadata_path, BfError *err)
 {
 	const bool was_private = bf_ice_is_private(t->metadata);
-	bool has_copies = false;
+	json_t *properties;
 	BfiCommit c;
 
 	*metadata_path = NULL;
-	if (bf_ice_is_local_copy(t->metadata) && !hides)
-		BF_FAIL(err, BF_ERR_UNSUPPORTED,
-				"an outside catalog gets only branch main, so logical files stay private");
-	if (bf_ice_is_local_copy(t->metadata) || (!hides && !was_private))
+	if (bf_ice_is_all_private(t->metadata))
 		return BF_OK;
 	if (!was_private)
 		BF_TRY(check_other_refs(t->metadata, err));
 	bfi_commit_init(&c, a, t, NULL, 0);
 	BF_TRY(bfi_commit_begin(&c, err));
-	c.private_branch = hides;
-	if (hides)
-		BF_TRY(bfi_commit_gather(&c, &has_copies, err));
-	if (hides == was_private)
-		return has_copies ? bfi_commit_publish(&c, metadata_path, err) : BF_OK;
+	c.private_branch = true;
+	BF_TRY(bfi_commit_gather(&c, err));
+	BF_TRY(bfi_json_child(c.root, "properties", false, &properties, err));
+	BF_TRY(bfi_json_set(properties, BF_ICE_PRIVATE_BY_DEFAULT, json_string("true"), err));
+	if (was_private)
+		return bfi_commit_publish(&c, metadata_path, err);
 	return switch_branch(&c, metadata_path, err);
 }

@@ -358,16 +358,10 @@ keep_fixed(const Thinning *t)
 	}
 }
 
-static bool
-uses_archive(const Thinning *t)
-{
-	return t->job->is_short && t->job->has_archive;
-}
-
 static void
 keep_asked(const Thinning *t)
 {
-	int64_t room = uses_archive(t) ? recent_snapshots(t) : INT64_MAX;
+	int64_t room = t->job->is_short ? recent_snapshots(t) : INT64_MAX;
 
 	for (int32_t i = t->main.n; i-- > 0;)
 	{
@@ -480,7 +474,7 @@ static int32_t
 keep_from_barrier(const Thinning *t)
 {
 	const BfIceMetadata *m = t->metadata;
-	const int64_t tagged = uses_archive(t)
+	const int64_t tagged = t->job->is_short
 							   ? bf_ice_oldest_tagged(m, m->last_sequence_number - TAGGED_SEQUENCES)
 							   : bf_ice_horizon(m).held_sequence;
 	int32_t old_changes = 0;
@@ -614,7 +608,7 @@ choose(Thinning *t)
 	(void) bf_ice_expiry(t->metadata, &rule);
 	t->age_ms = age_of_rule(t);
 	keep_referenced(t);
-	if (uses_archive(t) && t->main.n > 0)
+	if (t->job->is_short && t->main.n > 0)
 		t->main.nodes[0]->kept = true;
 	keep_rollback_targets(t);
 	keep_asked(t);
@@ -622,7 +616,7 @@ choose(Thinning *t)
 	keep_on_line(t, &t->main, rule.min_snapshots);
 	keep_on_line(t, &t->bifang, rule.min_snapshots);
 	barrier = keep_from_barrier(t);
-	keep_files_of_changes(&t->main, is_busy(t) && t->job->has_archive);
+	keep_files_of_changes(&t->main, is_busy(t));
 	while (more)
 	{
 		more = keep_rows_of_deletes(&t->main);
@@ -762,7 +756,7 @@ static BfStatus
 list_archived(const Thinning *t, BfIceThinning *out, BfError *err)
 {
 	const BfIceHorizon horizon = bf_ice_horizon(t->metadata);
-	int32_t first_served = uses_archive(t) ? 0 : t->main.n;
+	int32_t first_served = t->job->is_short ? 0 : t->main.n;
 
 	for (int32_t i = first_served; i < t->main.n; i++)
 	{

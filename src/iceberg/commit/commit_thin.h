@@ -111,8 +111,6 @@ typedef struct BfIceRoutine
 	bool is_short;		  /* true if the table has a short history, bounded by snapshot counts */
 	bool is_asked;		  /* true if a user requested the job */
 	bool is_for_load;	  /* true if the job is a flush because another engine loads the table */
-	/* True if the caller can archive snapshots outside the metadata; otherwise those stay in it. */
-	bool has_archive;
 	/*
 	 * True to leave the deletion of old metadata files to our garbage removal, by replacing
 	 * BF_ICE_DELETE_OLD_METADATA with BF_ICE_SWEEP_OLD_METADATA.

@@ -25,14 +25,11 @@
 #ifndef BF_ICEBERG_PRIVATE_H
 #define BF_ICEBERG_PRIVATE_H
 
+#include "iceberg/spec/shared.h"
 #include "iceberg/table/table.h"
 
 #define BF_ICE_PRIVATE_BRANCH "bifang.private-branch"
-/*
- * Table property that hides the branch bifang from other engines by default. Tables that we first
- * wrote with release 0.5 or later have it. Others have a visible branch unless an option asks for a
- * private one.
- */
+/* Table property of a table whose private files all lie in their own directory. */
 #define BF_ICE_PRIVATE_BY_DEFAULT "bifang.private-by-default"
 #define BF_ICE_PRIVATE_DIR "_bifang"
 #define BF_ICE_PRIVATE_PREFIX "_"
@@ -42,6 +39,14 @@ static inline bool
 bf_ice_is_private(const BfIceMetadata *m)
 {
 	return bf_ice_property(m, BF_ICE_PRIVATE_BRANCH) != NULL;
+}
+
+/* False if the table still shows the branch, or may have private files in `metadata`. */
+static inline bool
+bf_ice_is_all_private(const BfIceMetadata *m)
+{
+	return bf_ice_is_local_copy(m) ||
+		   (bf_ice_is_private(m) && bf_ice_property(m, BF_ICE_PRIVATE_BY_DEFAULT) != NULL);
 }
 
 /*

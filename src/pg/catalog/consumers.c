@@ -1,5 +1,5 @@
 /*
- * pg/catalog/consumers.c: see consumers.h. An extension before version 0.6 has no consumers.
+ * pg/catalog/consumers.c: see consumers.h.
  */
 #include "pg/catalog/consumers.h"
 
@@ -77,7 +77,7 @@ bifang_consumers(int64 table_id, Snapshot snap)
 {
 	const BifangLookup lookup = {"consumer_pkey", {BIFANG_IS(table_id)}, snap};
 
-	return bifang_rows_exist(fields.table) ? bifang_fields_list(&fields, &lookup) : NIL;
+	return bifang_fields_list(&fields, &lookup);
 }
 
 BifangConsumer *

@@ -16,9 +16,8 @@ static const Size columns[] = {AT(table.id),	  AT(table.uuid),
 							   AT(table.catalog), AT(table.ns),
 							   AT(table.name),	  AT(table.metadata_location) | BIFANG_AS_PATH,
 							   AT(dropped_at),	  AT(keeps_files)};
-static const BifangFields fields = {"dropped_table", sizeof(BifangDropped),
-									AT(row),		 lengthof(columns),
-									columns,		 lengthof(columns) - 1};
+static const BifangFields fields =
+	BIFANG_FIELDS("dropped_table", BifangDropped, offsetof(BifangDropped, row), columns);
 
 void
 bifang_dropped_insert(const BifangLakeTable *t, bool keeps_files)
@@ -29,8 +28,6 @@ bifang_dropped_insert(const BifangLakeTable *t, bool keeps_files)
 List *
 bifang_dropped_tables(void)
 {
-	if (!OidIsValid(bifang_rows_find("dropped_table")))
-		return NIL;
 	/* The lock stays, so that the rows keep their places. */
 	return bifang_fields_list(&fields, &(BifangLookup){.lock = AccessShareLock});
 }

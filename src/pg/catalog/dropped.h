@@ -22,7 +22,7 @@ typedef struct BifangDropped
 } BifangDropped;
 
 extern void bifang_dropped_insert(const BifangLakeTable *t, bool keeps_files);
-/* Returns all dropped tables (BifangDropped *). Before ALTER EXTENSION UPDATE there are none. */
+/* Returns all dropped tables (BifangDropped *). */
 extern List *bifang_dropped_tables(void);
 /* Returns the most recently dropped table of this name, or NULL. */
 extern const BifangDropped *bifang_dropped_last(const char *catalog, BifangName name);

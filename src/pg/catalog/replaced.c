@@ -54,8 +54,7 @@ run(const char *sql)
 static bool
 has_any(void)
 {
-	return bifang_rows_exist("replaced_id") &&
-		   bifang_fields_find(&fields, &(BifangLookup){0}, NULL);
+	return bifang_fields_find(&fields, &(BifangLookup){0}, NULL);
 }
 
 void
@@ -120,7 +119,7 @@ bifang_replaced_avoid_ids(void)
 											"catalog_intent_id_seq"};
 	const int start = FAR_ID + (int) pg_prng_uint64_range(&pg_global_prng_state, 0, FAR_ID);
 
-	for (size_t i = 0; i < lengthof(sequences) && bifang_rows_exist("replaced_id"); i++)
+	for (size_t i = 0; i < lengthof(sequences); i++)
 		run(psprintf("SELECT setval('bifang.%s', %d, false) FROM bifang.%s WHERE last_value < %d",
 					 sequences[i], start, sequences[i], FAR_ID));
 }

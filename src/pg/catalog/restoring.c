@@ -21,8 +21,7 @@ static const Size columns[] = {AT(relid),		  AT(state),   AT(table_id),
 static const BifangFields fields =
 	BIFANG_FIELDS("restoring_table", BifangRestoring, offsetof(BifangRestoring, row), columns);
 
-static bool is_loading;	 /* this session has loaded a catalog, and has not set its sequences */
-static List *unrecorded; /* BifangRestoring *, while the extension lacks the table */
+static bool is_loading; /* this session has loaded a catalog, and has not set its sequences */
 
 static LOCKTAG
 tag_of(int64 number)
@@ -55,15 +54,10 @@ lasts(const BifangRestoring *r)
 static BifangRestoring *
 row_of(Oid relid)
 {
-	const List *rows = unrecorded;
+	const List *rows = bifang_fields_list(
+		&fields, &(BifangLookup){"restoring_table_pkey", {BIFANG_IS_OID(relid)}});
 
-	if (bifang_rows_exist("restoring_table"))
-		rows = bifang_fields_list(&fields,
-								  &(BifangLookup){"restoring_table_pkey", {BIFANG_IS_OID(relid)}});
-	bifang_foreach (BifangRestoring, r, rows)
-		if (r->relid == relid)
-			return r;
-	return NULL;
+	return rows != NIL ? linitial(rows) : NULL;
 }
 
 BifangRestoring *
@@ -85,9 +79,7 @@ bifang_restoring_hint(Oid relid)
 List *
 bifang_restoring_all(void)
 {
-	const List *rows = bifang_rows_exist("restoring_table")
-						   ? bifang_fields_list(&fields, &(BifangLookup){0})
-						   : unrecorded;
+	const List *rows = bifang_fields_list(&fields, &(BifangLookup){0});
 	List *all = NIL;
 
 	bifang_foreach (BifangRestoring, r, rows)
@@ -116,7 +108,7 @@ bifang_restoring_loads(const BifangRestoring *r)
 bool
 bifang_restoring_made(int64 table_id)
 {
-	List *all = bifang_rows_exist("restoring_table") ? bifang_restoring_all() : NIL;
+	List *all = bifang_restoring_all();
 	bool made = false;
 
 	bifang_foreach (const BifangRestoring, r, all)
@@ -128,15 +120,7 @@ bifang_restoring_made(int64 table_id)
 void
 bifang_restoring_write(const BifangRestoring *r)
 {
-	if (bifang_rows_exist("restoring_table"))
-		bifang_fields_write(&fields, r);
-	else if (!list_member_ptr(unrecorded, r))
-	{
-		MemoryContext old = MemoryContextSwitchTo(TopMemoryContext);
-
-		unrecorded = lappend(unrecorded, memcpy(palloc(sizeof *r), r, sizeof *r));
-		MemoryContextSwitchTo(old);
-	}
+	bifang_fields_write(&fields, r);
 }
 
 bool
@@ -144,10 +128,8 @@ bifang_restoring_end(Oid relid)
 {
 	BifangRestoring *r = row_of(relid);
 
-	if (r == NULL ||
-		(bifang_rows_exist("restoring_table") && !bifang_fields_take(&fields, r, false)))
+	if (r == NULL || !bifang_fields_take(&fields, r, false))
 		return false;
-	unrecorded = list_delete_ptr(unrecorded, r);
 	CommandCounterIncrement();
 	return true;
 }

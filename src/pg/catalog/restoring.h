@@ -14,8 +14,6 @@
  * other jobs, the state therefore lasts as long as the session that loaded the catalog, which shows
  * by an advisory lock (objsubid 0xBF40). A dump without the catalog marks no end. The state of its
  * tables ends with their first change that is not in a dump's form.
- *
- * Before ALTER EXTENSION UPDATE has made the table, the session's memory stands in for it.
  */
 #ifndef BIFANG_PG_CATALOG_RESTORING_H
 #define BIFANG_PG_CATALOG_RESTORING_H

@@ -15,10 +15,8 @@ is_single_mirror(Oid relid)
 {
 	static const BifangFields mirrors = {"mirror"};
 
-	return bifang_rows_exist("mirror") &&
-		   bifang_fields_find(&mirrors,
-							  &(BifangLookup){"mirror_pkey", {BIFANG_IS_OID(relid)}, SnapshotSelf},
-							  NULL);
+	return bifang_fields_find(
+		&mirrors, &(BifangLookup){"mirror_pkey", {BIFANG_IS_OID(relid)}, SnapshotSelf}, NULL);
 }
 
 /* The mirrors of a schema have no domains. */

@@ -117,7 +117,6 @@ bifang_ddl_follow_object(ObjectAccessType access, Oid class, Oid object, int col
 			 (((ObjectAccessDrop *) arg)->dropflags & PERFORM_DELETION_INTERNAL) == 0 &&
 			 bifang_table_is_ours(object))
 	{
-		bifang_name_outlive(object);
 		bifang_follow_drop(object, transaction.is_drop_table);
 		(void) bifang_restoring_end(object);
 		bifang_subset_forget(object);

@@ -49,12 +49,11 @@ sample_condition(const RangeTblEntry *rte)
 							   get_func_name(sample->tsmhandler), get_rel_name(rte->relid)),
 						errhint("Use the method BERNOULLI or SYSTEM.")));
 	if (!OidIsValid(function))
-		ereport(
-			ERROR,
-			(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-			 errmsg("TABLESAMPLE of foreign table \"%s\" needs the function bifang.is_sampled",
-					get_rel_name(rte->relid)),
-			 errhint("Run ALTER EXTENSION bifang_fdw UPDATE, or get EXECUTE on the function.")));
+		ereport(ERROR,
+				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+				 errmsg("TABLESAMPLE of foreign table \"%s\" needs the function bifang.is_sampled",
+						get_rel_name(rte->relid)),
+				 errhint("Get the privilege EXECUTE on the function.")));
 	return (Expr *) makeFuncExpr(
 		function, BOOLOID,
 		sample->repeatable != NULL ? lappend(sample->args, sample->repeatable) : sample->args,

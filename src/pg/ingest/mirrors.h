@@ -75,12 +75,4 @@ extern void bifang_mirrors_adopt(const List *schemas, bool force);
  */
 extern void bifang_slots_drop_on_standby(void);
 
-/*
- * Records, in the update to 0.5, whether each single mirror follows its source's name or its table
- * (capture/singles.h). A WARNING names the mirrors whose rule 0.4 had changed, and the tables of
- * other roles that bifang.mirror_schema() may have taken over. `is_before_0_4` says which release
- * made a foreign table.
- */
-extern void bifang_mirrors_update(bool (*is_before_0_4)(Oid relid));
-
 #endif

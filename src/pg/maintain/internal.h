@@ -14,11 +14,11 @@
 
 /*
  * Returns the table to base a commit to the branch on: t->ice, or a copy with begins_private set if
- * this is our first commit to another engine's table, whose logical files are then private. It is
- * t->ice if the option logical_files asks for a visible branch, or under the rules of an earlier
- * release. See first_commit.c.
+ * this is our first commit of rows to the table (logical_files.c).
  */
 extern const BfIceTable *bifang_commit_base(const BifangTable *t);
+/* Hides a branch that an earlier release has left visible. The table is locked for maintenance. */
+extern void bifang_logical_files_hide(const BifangTable *t);
 
 /*
  * Releases the ledgers that are not needed any more, open ones too. The caller has begun work on

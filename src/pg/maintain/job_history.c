@@ -21,7 +21,6 @@
 #include "pg/catalog/work/jobs.h"
 #include "pg/catalog/point.h"
 #include "pg/table/commit/commit.h"
-#include "pg/catalog/rows/release.h"
 #include "pg/catalog/tables/archive.h"
 #include "pg/server/attempt.h"
 #include "pg/server/backup.h"
@@ -200,8 +199,7 @@ archive(const BifangTable *t, const BfIceThinning *thinned)
 
 	if (bf_ice_expiry(t->ice->metadata, &rule))
 		(void) bifang_archive_expire(t->row.id, t->ice->metadata, rule.max_snapshot_age_ms);
-	if (bifang_archive_exists())
-		bifang_archive_trim(t->row.id, t->ice->metadata);
+	bifang_archive_trim(t->row.id, t->ice->metadata);
 	for (int32 i = 0; i < thinned->n_archived; i++)
 		bifang_archive_insert(t->row.id, &thinned->archived[i]);
 }
@@ -229,9 +227,7 @@ thin(const BifangJobHistory *routine)
 	if (job.age_ms < 0 && !job.is_for_load)
 		return;
 	job.is_short = has_short_history(&t) && job.age_ms == DEFAULT_THIN_AGE_MS;
-	job.has_archive = bifang_archive_exists();
-	job.sweeps_metadata = bifang_release_is_reached(BIFANG_RELEASE_0_6) &&
-						  bf_ice_property(t.ice->metadata, BIFANG_ORIGIN_PROPERTY) != NULL;
+	job.sweeps_metadata = bf_ice_property(t.ice->metadata, BIFANG_ORIGIN_PROPERTY) != NULL;
 	job.heads_sequence = bf_ice_heads_sequence(
 		bifang_lake_table(CurrentMemoryContext, t.ice->location.store, job.seen_path)->metadata);
 	arena = bifang_arena(CurrentMemoryContext, "thinning", BIFANG_ARENA_MAX_METADATA);

@@ -310,7 +310,7 @@ begin_work(Oid relid, const char *function, bool needs_commit)
 
 	open_for_work(relid, function, &t);
 	if (bifang_table_claim_or_move(&t))
-		bifang_logical_files_follow(&t);
+		bifang_logical_files_hide(&t);
 	else if (needs_commit)
 	{
 		bifang_report_guest(&t.row, WARNING);

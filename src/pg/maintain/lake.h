@@ -37,13 +37,6 @@ extern void bifang_commit_table(Oid relid, bool will_move, BifangCommitResult *r
 /* The one row of a function whose type is a row type. */
 extern Datum bifang_lake_row(FunctionCallInfo fcinfo, Datum *values, bool *nulls);
 
-/* logical_files.c: shows the branch bifang to other engines or hides it, as the option
- * logical_files says. The table is locked for maintenance. */
-extern void bifang_logical_files_follow(const BifangTable *t);
-/* After a command has changed the option. Without one the lake table returns to its own default.
- * Returns true if the branch is private, and a load in `data` still needs a flush. */
-extern bool bifang_logical_files_apply(const BifangTable *t, Snapshot snap);
-
 /* ---- partitions.c: the lake tables that a function on a table works on ---- */
 
 /* Foreign tables, by oid: the partitions of a partitioned table at any depth that are lake tables

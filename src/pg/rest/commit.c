@@ -16,7 +16,6 @@
 #include "iceberg/serve/validate.h"
 #include "iceberg/table/table.h"
 #include "pg/catalog/cache.h"
-#include "pg/catalog/rows/release.h"
 #include "pg/catalog/store/access.h"
 #include "pg/ddl/tables/automatic.h"
 #include "pg/rest/history.h"
@@ -312,8 +311,7 @@ try_commit(BifangRest *r, Commit *c)
 		c->metadata = updated.metadata = rebased(r, t, store, base, c);
 	/* PyIceberg would delete metadata files that backups need, if release 0.5 has made the table.
 	 */
-	if (bifang_release_is_reached(BIFANG_RELEASE_0_6) &&
-		bf_ice_property(base, BIFANG_ORIGIN_PROPERTY) != NULL)
+	if (bf_ice_property(base, BIFANG_ORIGIN_PROPERTY) != NULL)
 		BIFANG_CALL(bf_ice_sweep_old_metadata, updated.metadata, updated.metadata->json);
 	c->metadata_path = move_pointer(r, row, store, updated.metadata);
 	bifang_rest_unarchive(row->id, restored);

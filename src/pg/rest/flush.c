@@ -21,7 +21,6 @@
 
 #include "pg/admin/calls/flush.h"
 #include "pg/catalog/feeds.h"
-#include "pg/catalog/rows/release.h"
 #include "pg/server/attempt.h"
 #include "pg/server/lists.h"
 #include "pg/table/owner/witness.h"
@@ -159,8 +158,6 @@ plan_flush(void *arg)
 	p->relids = tables_to_flush(t);
 	bifang_foreach_oid (relid, p->relids)
 		check_flush(p->request, &t->table.row, relid);
-	if (p->relids != NIL && !bifang_release_is_reached(BIFANG_RELEASE_0_6))
-		bifang_refuse_guest(&t->table.row);
 	p->needs_worker = p->relids != NIL && follows_a_source(linitial_oid(p->relids));
 	if (p->needs_worker)
 		elog(ERROR, "the flush needs a worker");

@@ -7,7 +7,6 @@
 #include "miscadmin.h"
 
 #include "iceberg/serve/validate.h"
-#include "pg/catalog/rows/release.h"
 
 /* Clients end without notice, so each load also removes some rows that are a day old. */
 static const char record_sql[] =
@@ -35,8 +34,7 @@ bifang_rest_is_of_statement(const BifangRest *r)
 static const char *
 client_of(const BifangRest *r)
 {
-	if (!bifang_rest_is_of_statement(r) || XactReadOnly || IsolationUsesXactSnapshot() ||
-		!bifang_release_is_reached(BIFANG_RELEASE_0_6))
+	if (!bifang_rest_is_of_statement(r) || XactReadOnly || IsolationUsesXactSnapshot())
 		return NULL;
 	return psprintf("%u " INT64_FORMAT, GetUserId(),
 					(int64) json_integer_value(json_object_get(r->parameters, "client")));

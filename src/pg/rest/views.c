@@ -135,10 +135,6 @@ new_view(BifangRest *r)
 	const BifangName name = bifang_rest_path_table(r);
 
 	bifang_rest_require_usage(r, "create a view");
-	if (!bifang_engine_views_are_stored())
-		bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST,
-						   "This version of the extension cannot store views. Run ALTER EXTENSION "
-						   "bifang_fdw UPDATE in PostgreSQL.");
 	claim_name(r, NULL, name);
 	return (BifangEngineView){bifang_catalog_claim(&r->server), name.ns, name.name,
 							  GetUserNameFromId(GetUserId(), false)};

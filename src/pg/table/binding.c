@@ -136,14 +136,10 @@ bind_anew(Relation rel, const char *verb, bool columns)
 		AllocSetContextCreate(CurrentMemoryContext, "bifang binding", ALLOCSET_DEFAULT_SIZES);
 	MemoryContext old = MemoryContextSwitchTo(cxt);
 	Kept *k = palloc(sizeof *k);
-	const BfSchema *schema;
 
 	*k = (Kept){.log_storage = pstrdup(bifang_log_storage)};
 	k->binding.spare = palloc0(sizeof *k->binding.spare);
 	bind_table(k, rel, verb);
-	schema = k->binding.target.schema;
-	if (columns && bf_fields_have_variant(schema->fields, schema->n_fields))
-		bifang_table_check_variants();
 	if (columns)
 		bind_columns(&k->binding, rel);
 	MemoryContextSwitchTo(old);

@@ -16,7 +16,6 @@
 #include "iceberg/commit/relocate.h"
 #include "iceberg/spec/shared.h"
 #include "pg/catalog/cache.h"
-#include "pg/catalog/rows/release.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/walls.h"
@@ -177,7 +176,6 @@ bifang_table_claim(const BfIceTable *t, const BifangLakeTable *row)
 	return claim(t, row, decided_owner(t, row));
 }
 
-/* An older library would look for all of the table's files in the new directory. */
 bool
 bifang_table_claim_or_move(BifangTable *t)
 {
@@ -189,8 +187,7 @@ bifang_table_claim_or_move(BifangTable *t)
 		 (owner == BIFANG_OWNER_FORMER && t->ice->location.original != NULL) ||
 		 (owner == BIFANG_OWNER_OTHER && bifang_is_guest(t->ice->location.store, &t->row))) &&
 		!bf_ice_is_local_copy(t->ice->metadata) &&
-		bifang_table_lies_around(t->ice, t->row.metadata_location) &&
-		bifang_release_is_reached(BIFANG_RELEASE_0_6))
+		bifang_table_lies_around(t->ice, t->row.metadata_location))
 	{
 		move_to_own_directory(t);
 		return true;

@@ -17,7 +17,6 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/dropped.h"
 #include "pg/catalog/restoring.h"
-#include "pg/catalog/rows/release.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/store/access.h"
 #include "pg/server/encoding.h"
@@ -130,15 +129,6 @@ bifang_table_open_named(BifangTable *out, Snapshot snap)
 {
 	find_row(&out->options, snap, &out->row);
 	open_row(CurrentMemoryContext, out);
-}
-
-void
-bifang_table_check_variants(void)
-{
-	if (!bifang_release_is_reached(BIFANG_RELEASE_0_5))
-		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-						errmsg("variant columns need version 0.5 of extension \"bifang_fdw\""),
-						errhint("Run ALTER EXTENSION bifang_fdw UPDATE.")));
 }
 
 /* Who comes too late for a table finds none of that name any more, or another one. */

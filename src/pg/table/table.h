@@ -67,10 +67,6 @@ bifang_table_check_write(const BifangOptions *o, const BfIceTable *t, Oid role, 
 extern void bifang_table_check_field(const BfIceTable *t, const char *relname, int32 field_id,
 									 const char *column);
 
-/* Raises before the extension is updated: an older library takes a ledger with variants for lost.
- */
-extern void bifang_table_check_variants(void);
-
 /* Raises unless it is a foreign table of this wrapper and the current user owns it. */
 extern void bifang_table_check_owner(Oid relid);
 

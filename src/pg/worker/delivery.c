@@ -17,7 +17,7 @@
 #include "storage/latch.h"
 #include "utils/timestamp.h"
 
-#include "pg/catalog/rows/rows.h"
+#include "pg/catalog/rows/release.h"
 #include "pg/outside/outside.h"
 #include "pg/server/lists.h"
 #include "pg/server/version.h"
@@ -57,7 +57,7 @@ list_intents(void *arg)
 	Pending *p = arg;
 	MemoryContext old = MemoryContextSwitchTo(p->cxt);
 
-	if (OidIsValid(bifang_rows_find("catalog_intent")))
+	if (bifang_release_is_served())
 		p->intents = bifang_intents(p->table_id);
 	MemoryContextSwitchTo(old);
 }

@@ -23,7 +23,7 @@
 #include "utils/snapmgr.h"
 #include "utils/syscache.h"
 
-#include "pg/catalog/rows/rows.h"
+#include "pg/catalog/rows/release.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/catalog/work/feed_statements.h"
 #include "pg/catalog/work/intents.h"
@@ -183,8 +183,7 @@ add_foreign_tables(Listing *l)
 static void
 add_intents(const Listing *l)
 {
-	bifang_foreach (const BifangIntent, other,
-					OidIsValid(bifang_rows_find("catalog_intent")) ? bifang_intents(0) : NIL)
+	bifang_foreach (const BifangIntent, other, bifang_intents(0))
 	{
 		const BifangLakeTable *row = &other->table;
 		BfListedTable *t;
@@ -221,7 +220,7 @@ bifang_list_tables(BfJobOutcome *o)
 	const ErrorData *error;
 	HASH_SEQ_STATUS each;
 
-	if (!OidIsValid(bifang_rows_find("work")))
+	if (!bifang_release_is_served())
 		return o;
 	bifang_followers_start();
 	bifang_feed_followers_start();

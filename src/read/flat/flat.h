@@ -88,7 +88,6 @@ typedef struct BfFlatOptions
 	bool allows_narrow;	 /* a whole file may lack columns */
 	bool needs_names; /* a header without the columns' names is an error, even with option header */
 	bool keeps_empty_rows; /* a line whose fields are all empty is a row */
-	bool trusts_titles;	   /* a line above the header that can be a row is a title, and no error */
 	const char *zone_dir;  /* directory of time zone files, as in BfValueSpec */
 	uint32_t record_bytes_max;
 	int64_t chunk_bytes;

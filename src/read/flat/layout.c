@@ -628,10 +628,7 @@ keep_rows_above(const Finder *f, Choice *c, BfiSample *s, BfError *err)
 	{
 		case BFI_ABOVE_TITLES: return BF_OK;
 		case BFI_ABOVE_OTHER_HEADER: doubt = &two_headers; break;
-		case BFI_ABOVE_EITHER:
-			if (f->options->trusts_titles)
-				return BF_OK;
-			break;
+		case BFI_ABOVE_EITHER: break;
 		case BFI_ABOVE_ROWS:
 			if (header.n < 2 || is_like_data(s, c->first) || f->options->lines.below_header > 0)
 				break;

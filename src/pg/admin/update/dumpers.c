@@ -22,6 +22,29 @@ enum
 	DUMPED_XMIN /* of its membership in the extension */
 };
 
+#define DUMPED_MAX 8
+
+/* The tables and sequences that each release began to dump. All others came with 0.6. */
+static const char *const dumped_since[BIFANG_RELEASE_0_6][DUMPED_MAX] = {
+	[BIFANG_RELEASE_0_1] = {"iceberg_tables", "iceberg_namespace_properties", "ledger", "append",
+							"job", "ledger_id_seq", "job_id_seq"},
+	[BIFANG_RELEASE_0_2] = {"iceberg_tables_table_id_seq", "catalog", "catalog_share", "tail",
+							"tail_keys", "change", "change_id_seq", "deleted"},
+	[BIFANG_RELEASE_0_3] = {"bad_record", "mirror", "primary_key", "table_alias", "dropped_table",
+							"catalog_intent", "catalog_intent_id_seq"},
+	[BIFANG_RELEASE_0_4] = {"release", "row_mark", "schema_mirror", "schema_mirror_table"},
+	[BIFANG_RELEASE_0_5] = {"last_file"}};
+
+int
+bifang_release_of_dumped(const char *name)
+{
+	for (int r = BIFANG_RELEASE_0_1; r < (int) lengthof(dumped_since); r++)
+		for (int i = 0; i < DUMPED_MAX && dumped_since[r][i] != NULL; i++)
+			if (strcmp(dumped_since[r][i], name) == 0)
+				return r;
+	return BIFANG_RELEASE_0_6;
+}
+
 /* The dumped tables and sequences that a role may not read. */
 typedef struct Unreadable
 {

@@ -6,16 +6,12 @@
  * by what it loads:
  *
  *   rows of iceberg_tables without numbers                      0.1
- *   COPY of iceberg_tables, or setval of job_id_seq             0.2 or later
  *   table_alias, bad_record, or setval of catalog_intent_id_seq 0.3 or later
  *
- * A parallel restore loads them in any order, and nothing marks its end. So the foreign tables get
- * the rules of the oldest release that is still possible (releases.c), and lose them when a later
- * one shows. bifang.restored_table lists these tables, with the release that is assumed.
- *
- * A dump with INSERT has no statement for an empty table, so only its sequences tell. A session
- * that has not loaded the library would miss one, so they count only in the session that created
- * the foreign tables. A dump that tells nothing, such as one without data, gets the current rules.
+ * A parallel restore loads them in any order. So bifang.restored_table lists the foreign tables,
+ * with the oldest release that is still possible. The data of every release ends with the setval of
+ * ledger_id_seq, and then the tables are converted (old_options.h). A dump without data tells
+ * nothing, and gets the current rules.
  *
  * This file also has the triggers that follow a restore.
  */
@@ -26,7 +22,6 @@
 #include "commands/trigger.h"
 #include "foreign/foreign.h"
 #include "miscadmin.h"
-#include "tcop/pquery.h"
 #include "utils/fmgrprotos.h"
 #include "utils/rel.h"
 
@@ -34,6 +29,7 @@
 #include "pg/admin/hooks.h"
 #include "pg/admin/update/dumpers.h"
 #include "pg/admin/update/internal.h"
+#include "pg/admin/update/old_options.h"
 #include "pg/admin/update/old_rows.h"
 #include "pg/catalog/option/options.h"
 #include "pg/catalog/restoring.h"
@@ -48,46 +44,34 @@
 PG_FUNCTION_INFO_V1(bifang_on_restore);
 PG_FUNCTION_INFO_V1(bifang_on_restore_command);
 
-static bool has_created_tables; /* this session, from a dump */
-
-static void
-change_rules(Oid relid, int assumed, int release)
-{
-	for (int last = assumed; assumed != BIFANG_RELEASE_UNKNOWN && last < release; last++)
-		bifang_release_drop_rules(relid, last);
-	for (int last = release; last < BIFANG_RELEASE_CURRENT; last++)
-		(void) bifang_release_keep_rules(relid, last);
-}
-
-/* Raises the release of restored tables to $1. Returns each table, and its release before. */
-static const char assume_sql[] =
-	"UPDATE bifang.restored_table r SET release = $1::integer "
-	"FROM bifang.restored_table old "
-	"WHERE old.foreign_table = r.foreign_table AND r.release < $1::integer "
-	"  AND (r.release, $1::integer) <> (1, 2) "
-	"RETURNING r.foreign_table, old.release";
-
-/* The dump is of that release or a later one; only the first release is known exactly. */
+/* The dump is of that release or a later one. */
 static void
 assume_release(int release)
 {
 	const char *const argument = psprintf("%d", release);
+
+	bifang_restoring_lock();
+	(void) bifang_spi_internal(
+		"UPDATE bifang.restored_table SET release = $1::integer WHERE release < $1::integer", 1,
+		&argument);
+}
+
+static void
+convert_tables(void)
+{
 	BifangSpiRows tables;
 
-	if (!bifang_rows_exist("restored_table"))
-		return;
-	bifang_restoring_lock();
-	tables = bifang_spi_internal(assume_sql, 1, &argument);
+	assume_release(BIFANG_RELEASE_0_2);
+	tables = bifang_spi_internal(
+		"DELETE FROM bifang.restored_table RETURNING foreign_table, release", 0, NULL);
 	for (uint64 i = 0; i < tables.n; i++)
 	{
 		const Oid relid = DatumGetUInt32(bifang_spi_value(&tables, i, 1));
 
 		CHECK_FOR_INTERRUPTS();
 		if (bifang_table_is_ours(relid))
-			change_rules(relid, DatumGetInt32(bifang_spi_value(&tables, i, 2)), release);
+			bifang_old_options_assume(relid, DatumGetInt32(bifang_spi_value(&tables, i, 2)));
 	}
-	if (release >= BIFANG_RELEASE_CURRENT)
-		(void) bifang_spi_internal("DELETE FROM bifang.restored_table", 0, NULL);
 }
 
 /* Rows ----------------------------------------------------------------------------------------- */
@@ -107,12 +91,7 @@ follow_lake_tables(void)
 
 	bifang_restoring_lock();
 	if (bifang_attempt(ask_for_last_table_id, &drawn) == NULL && !bifang_restoring_made(drawn))
-	{
 		bifang_old_rows_give_owners();
-		assume_release(BIFANG_RELEASE_0_1);
-	}
-	else if (ActivePortal != NULL && ActivePortal->commandTag == CMDTAG_COPY)
-		assume_release(BIFANG_RELEASE_0_2);
 	bifang_old_rows_link(BIFANG_OLD_ROWS_RESTORE);
 }
 
@@ -173,15 +152,13 @@ bifang_dumps_note_statement(const PlannedStmt *stmt)
 
 	if (!OidIsValid(sequence))
 		return;
-	if (sequence == bifang_rows_find("ledger_id_seq"))
-		bifang_restoring_end_data();
-	if (has_created_tables && superuser())
-	{
-		if (sequence == bifang_rows_find("catalog_intent_id_seq"))
-			assume_release(BIFANG_RELEASE_0_3);
-		else if (sequence == bifang_rows_find("job_id_seq"))
-			assume_release(BIFANG_RELEASE_0_2);
-	}
+	if (sequence == bifang_rows_find("catalog_intent_id_seq") && superuser())
+		assume_release(BIFANG_RELEASE_0_3);
+	if (sequence != bifang_rows_find("ledger_id_seq"))
+		return;
+	bifang_restoring_end_data();
+	if (superuser())
+		convert_tables();
 }
 
 /* Commands ------------------------------------------------------------------------------------- */
@@ -192,27 +169,25 @@ note_table(Oid relid)
 {
 	Datum values[] = {ObjectIdGetDatum(relid), Int32GetDatum(BIFANG_RELEASE_UNKNOWN)};
 	bool nulls[lengthof(values)] = {false};
-	BifangOptions o = {0};
 	Relation rel;
 
-	if (!bifang_restore_creates(relid))
-		return;
-	/* An option that the dump itself has must not be taken for an assumption. Both came with 0.4.
-	 */
-	bifang_option_take(GetForeignTable(relid)->options, BF_ON_TABLE, &o);
-	if (o.compatibility != BF_RULES_CURRENT || o.direct_load != BF_DIRECT_AUTO)
+	if (bifang_old_options_of_dumped_table(relid) || !bifang_restore_creates(relid))
 		return;
 	rel = bifang_rows_open("restored_table", RowExclusiveLock);
 	bifang_rows_insert(rel, values, nulls);
 	table_close(rel, NoLock);
-	has_created_tables = true;
 }
 
 /* A dump of a whole database creates its servers before its tables. */
 static void
-forget_earlier_restores(void)
+follow_server(const CreateForeignServerStmt *create)
 {
-	(void) bifang_spi_internal("DELETE FROM bifang.restored_table", 0, NULL);
+	const Oid serverid = get_foreign_server_oid(create->servername, false);
+
+	if (list_member_oid(bifang_servers(), serverid) && !create->if_not_exists)
+		bifang_old_options_of_dumped_server(serverid);
+	if (superuser())
+		(void) bifang_spi_internal("DELETE FROM bifang.restored_table", 0, NULL);
 }
 
 static bool
@@ -236,8 +211,8 @@ bifang_on_restore_command(PG_FUNCTION_ARGS)
 	if (IsA(command, CreateForeignTableStmt))
 		bifang_foreach_oid (relid, bifang_tables_of_event(CMDTAG_CREATE_FOREIGN_TABLE))
 			note_table(relid);
-	else if (IsA(command, CreateForeignServerStmt) && superuser())
-		forget_earlier_restores();
+	else if (IsA(command, CreateForeignServerStmt))
+		follow_server((const CreateForeignServerStmt *) command);
 	else if (IsA(command, GrantStmt) && superuser() &&
 			 grants_in_our_schema((const GrantStmt *) command))
 	{

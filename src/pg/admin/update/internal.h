@@ -9,21 +9,6 @@
 #include "pg/catalog/rows/release.h"
 #include "pg/server/error.h"
 
-/* The release that made a table, and its compatibility options. See releases.c. */
-
-/* Returns the release of the extension under which the foreign table was created. */
-extern BifangRelease bifang_release_of_table(Oid relid);
-/* Returns the transaction that installed, or updated to, a release. `release` must be after 0.1. */
-extern TransactionId bifang_release_began_in(BifangRelease release);
-
-/*
- * Sets the options that keep a table's behavior as it was up to release `last`. Returns false if
- * the table needs none, or has them.
- */
-extern bool bifang_release_keep_rules(Oid relid, BifangRelease last);
-/* Removes the compatibility options that keep a table's behavior of release `last`. */
-extern void bifang_release_drop_rules(Oid relid, BifangRelease last);
-
 /* The checks that an update is safe. See update_guard.c. */
 
 /* Raises 55006 if a session of this database may still have the previous library, or if a prepared
@@ -36,7 +21,7 @@ extern void bifang_update_check(bool from_first_version);
  */
 extern void bifang_update_refuse_unreadable(const char *path) BIFANG_NORETURN;
 
-/* Returns the release in which pg_dump began to dump this table or sequence (in releases.c). */
+/* Returns the release in which pg_dump began to dump this table or sequence (in dumpers.c). */
 extern int bifang_release_of_dumped(const char *name);
 
 #endif

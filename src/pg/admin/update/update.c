@@ -1,29 +1,34 @@
 /*
  * pg/admin/update/update.c: the SQL functions that update scripts call.
  *
- * They are thin: pg/admin/update/update_guard.c decides whether an update is safe, and the other
- * headers mend what earlier releases stored. Released scripts never change, so these functions keep
+ * The library cannot read the catalog of an old extension, so the earlier scripts only note what
+ * they meet, and the last one migrates it. Released scripts never change, so these functions keep
  * their names.
  */
 #include "postgres.h"
 
 #include "catalog/pg_foreign_data_wrapper.h"
 #include "fmgr.h"
+#include "miscadmin.h"
 #include "utils/builtins.h"
 #include "utils/inval.h"
 #include "utils/snapmgr.h"
 
 #include "base/version.h"
+#include "iceberg/commit/commit.h"
 #include "pg/admin/update/dumpers.h"
 #include "pg/admin/update/internal.h"
+#include "pg/admin/update/old_options.h"
 #include "pg/admin/update/old_ownership.h"
 #include "pg/admin/update/old_rows.h"
-#include "pg/admin/update/old_tables.h"
 #include "pg/catalog/work/work.h"
-#include "pg/ingest/mirrors.h"
+#include "pg/ddl/tables/names.h"
+#include "pg/maintain/amend.h"
+#include "pg/maintain/publish.h"
+#include "pg/server/attempt.h"
 #include "pg/server/changed.h"
 #include "pg/server/lists.h"
-#include "pg/server/spi.h"
+#include "pg/server/sql.h"
 #include "pg/table/ledger/locks.h"
 #include "pg/table/owner/lease.h"
 
@@ -44,10 +49,66 @@ bifang_check_update(PG_FUNCTION_ARGS)
 Datum
 bifang_mend_update(PG_FUNCTION_ARGS)
 {
-	bifang_old_rows_link(BIFANG_OLD_ROWS_UPDATE);
-	(void) bifang_old_markers_replace();
-	bifang_old_tables_keep_rules(BIFANG_RELEASE_0_1);
+	bifang_old_options_mark("0.2");
 	PG_RETURN_VOID();
+}
+
+/* The migrations ------------------------------------------------------------------------------- */
+
+static const char *
+write_second_version(void *arg, BfArena *a, const BifangTable *t)
+{
+	return BIFANG_RESULT(const char *, bf_ice_set_property, a, t->ice, "format-version", "2");
+}
+
+/* Release 0.2 took deletes for a table of format version 1, and raised the version at its flush. */
+static void
+allow_pending_deletes(void *arg)
+{
+	const Oid relid = *(const Oid *) arg;
+	BifangLakeTable row;
+	BifangOptions o;
+	BifangTable t;
+
+	if (!bifang_find_bound(relid, &o, &row) || !bifang_table_is_managed(&o) ||
+		!bifang_publish_is_due(row.id))
+		return;
+	bifang_table_open(relid, GetActiveSnapshot(), CurrentMemoryContext, &t);
+	if (t.ice->metadata->format_version != 1)
+		return;
+	bifang_amend_all(relid, "ALTER EXTENSION", &(BifangAmendment){.write = write_second_version});
+	ereport(WARNING, (errmsg("foreign table %s now has Iceberg format version 2",
+							 bifang_qualified_name(relid)),
+					  errdetail("Its pending deletes need that version.")));
+}
+
+/* Jobs may have failed between the restart and the update, for want of the new objects. */
+static void
+end_pauses(void)
+{
+	bifang_foreach (const BifangWork, work, bifang_catalog_work(GetActiveSnapshot()))
+		if (work->failures > 0)
+			bifang_catalog_forget_run(work);
+	bifang_changed_note(BIFANG_CHANGED_LIST);
+}
+
+/* Each step changes nothing in a database that does not need it. */
+static void
+migrate(void)
+{
+	const List *of_0_2;
+
+	bifang_old_rows_link(BIFANG_OLD_ROWS_UPDATE);
+	of_0_2 = bifang_old_options_convert();
+	/* A table that cannot be read says so at its next flush. */
+	bifang_foreach_oid (relid, of_0_2)
+		(void) bifang_attempt(allow_pending_deletes, &relid);
+	(void) bifang_old_markers_replace();
+	/* A standby inherits only a lease that it knows, and the worker would begin it later. */
+	if (bifang_maintenance_runs())
+		(void) bifang_leases_begin_missing();
+	bifang_dumpers_extend(true);
+	end_pauses();
 }
 
 /* Later updates, which pass the version that they lead to -------------------------------------- */
@@ -64,47 +125,15 @@ bifang_begin_update(PG_FUNCTION_ARGS)
 	PG_RETURN_VOID();
 }
 
-/* Jobs may have failed between the restart and the update, for want of the new objects. */
-static void
-end_pauses(void)
-{
-	bifang_foreach (const BifangWork, work, bifang_catalog_work(GetActiveSnapshot()))
-		if (work->failures > 0)
-			bifang_catalog_forget_run(work);
-	bifang_changed_note(BIFANG_CHANGED_LIST);
-}
-
-static bool
-is_before_0_4(Oid relid)
-{
-	const BifangSpiRows restored =
-		bifang_spi_internal("SELECT FROM bifang.restored_table WHERE foreign_table = $1::oid AND "
-							"release BETWEEN 1 AND 3",
-							1, (const char *[]){psprintf("%u", relid)});
-
-	return restored.n > 0 || bifang_release_of_table(relid) <= BIFANG_RELEASE_0_3;
-}
-
 Datum
 bifang_end_update(PG_FUNCTION_ARGS)
 {
-	if (bf_release_of_version(text_to_cstring(PG_GETARG_TEXT_PP(0))) == BIFANG_RELEASE_0_4)
-	{
-		bifang_old_tables_keep_0_2();
-		bifang_old_tables_keep_rules(BIFANG_RELEASE_0_3);
-	}
-	if (bf_release_of_version(text_to_cstring(PG_GETARG_TEXT_PP(0))) == BIFANG_RELEASE_0_5)
-		bifang_mirrors_update(is_before_0_4);
-	if (bf_release_of_version(text_to_cstring(PG_GETARG_TEXT_PP(0))) == BIFANG_RELEASE_0_6)
-	{
-		bifang_old_tables_keep_rules(BIFANG_RELEASE_0_4);
-		/* A standby inherits only a lease that it knows, and the worker would begin it seconds
-		 * later. */
-		if (bifang_maintenance_runs())
-			(void) bifang_leases_begin_missing();
-	}
-	bifang_dumpers_extend(true);
-	end_pauses();
+	const int release = bf_release_of_version(text_to_cstring(PG_GETARG_TEXT_PP(0)));
+
+	if (release == BIFANG_RELEASE_0_5)
+		bifang_old_options_mark("0.4");
+	if (release == BIFANG_RELEASE_CURRENT)
+		migrate();
 	/* This resets the cached plans of all sessions, which lack the new version's functions. */
 	CacheInvalidateCatalog(ForeignDataWrapperRelationId);
 	PG_RETURN_VOID();

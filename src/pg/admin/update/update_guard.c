@@ -9,14 +9,10 @@
 
 #include <sys/stat.h>
 
-#include "access/htup_details.h"
-#include "access/xact.h"
 #include "miscadmin.h"
 #include "pgstat.h"
-#include "utils/syscache.h"
 #include "utils/timestamp.h"
 
-#include "pg/catalog/rows/rows.h"
 #include "pg/server/encoding.h"
 #include "pg/server/spi.h"
 
@@ -94,23 +90,10 @@ refuse_prepared(bool all)
 			 errhint("End it with COMMIT PREPARED or ROLLBACK PREPARED, and update again.")));
 }
 
-/* CREATE EXTENSION ... VERSION '0.2' runs an update script, too. No script alters this sequence. */
-static bool
-is_being_created(void)
-{
-	HeapTuple tuple = SearchSysCache1(RELOID, ObjectIdGetDatum(bifang_rows_relid("job_id_seq")));
-	bool created = TransactionIdIsCurrentTransactionId(HeapTupleHeaderGetXmin(tuple->t_data));
-
-	ReleaseSysCache(tuple);
-	return created;
-}
-
 /* Update scripts have set the search path. */
 void
 bifang_update_check(bool from_first_version)
 {
-	if (is_being_created())
-		return;
 	refuse_old_sessions();
 	refuse_prepared(from_first_version);
 }

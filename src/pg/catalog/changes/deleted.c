@@ -367,12 +367,6 @@ bifang_deleted_fate(BifangDeleted *d, int64 table_id, int64 source, int64 row, S
 
 /* ---- taking rows ---- */
 
-bool
-bifang_deleted_takes_many(const BifangDeleted *d)
-{
-	return RelationGetNumberOfAttributes(d->rel) >= DELETED_BITMAP;
-}
-
 static void
 insert_record(BifangDeleted *d, const BifangChange *c, int64 number, int64 ordinal, BfView bitmap,
 			  CommandId cid)
@@ -395,7 +389,7 @@ void
 bifang_deleted_insert(BifangDeleted *d, const BifangChange *c, const BfRowAndSuccessor *rows, int n,
 					  CommandId cid)
 {
-	const bool bitmaps = bifang_enable_delete_bitmaps && bifang_deleted_takes_many(d);
+	const bool bitmaps = bifang_enable_delete_bitmaps;
 	uint8 room[BF_DELETE_BITMAP_BYTES_MAX];
 
 	Assert(rows->row >= 0 &&
@@ -419,7 +413,7 @@ bifang_deleted_insert(BifangDeleted *d, const BifangChange *c, const BfRowAndSuc
 void
 bifang_deleted_insert_file(BifangDeleted *d, const BifangChange *c, CommandId cid)
 {
-	Assert(bf_change_drops_file(c) && bifang_deleted_takes_many(d));
+	Assert(bf_change_drops_file(c));
 	insert_record(d, c, WHOLE_FILE, -1, (BfView){NULL, 0}, cid);
 }
 

@@ -57,8 +57,6 @@ extern bool bifang_deleted_find_any(BifangDeleted *d, int64 table_id, int64 sour
  * `running`, so does any later one, and *running may become a transaction to wait for. */
 extern BifangRowFate bifang_deleted_fate(BifangDeleted *d, int64 table_id, int64 source, int64 row,
 										 Snapshot snap, TransactionId *running);
-/* False until ALTER EXTENSION has updated the table: records then take only single rows. */
-extern bool bifang_deleted_takes_many(const BifangDeleted *d);
 /* The rows ascend. */
 extern void bifang_deleted_insert(BifangDeleted *d, const BifangChange *c,
 								  const BfRowAndSuccessor *rows, int n, CommandId cid);

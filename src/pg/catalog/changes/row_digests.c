@@ -44,8 +44,7 @@ insert(int64 id, const BfDigestRecord *r, CommandId cid)
 void
 bifang_row_digests_insert(int64 change_id, const BfDigestRecord *r, CommandId cid)
 {
-	if (bifang_rows_exist("row_mark"))
-		(void) insert(change_id, r, cid);
+	(void) insert(change_id, r, cid);
 }
 
 static void
@@ -69,8 +68,6 @@ bifang_row_digests_find(BfArena *a, int64 change_id, Snapshot snap, BfDigestReco
 	BifangCursor c;
 	bool found;
 
-	if (!bifang_rows_exist("row_mark"))
-		return false;
 	bifang_cursor_open(&c, &fields, &(BifangLookup){"row_mark_idx", {BIFANG_IS(change_id)}, snap});
 	found = bifang_cursor_next(&c, NULL);
 	if (found && out != NULL)
@@ -82,8 +79,7 @@ bifang_row_digests_find(BfArena *a, int64 change_id, Snapshot snap, BfDigestReco
 void
 bifang_row_digests_delete(int64 change_id)
 {
-	if (bifang_rows_exist("row_mark"))
-		bifang_rows_delete_of("row_mark", "row_mark_idx", change_id);
+	bifang_rows_delete_of("row_mark", "row_mark_idx", change_id);
 }
 
 /* ---- locks ---- */

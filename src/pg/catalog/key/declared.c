@@ -37,8 +37,6 @@ bifang_key_find(int64 table_id, Snapshot snap, BifangKey *out)
 {
 	Row row;
 
-	if (!bifang_rows_exist("primary_key"))
-		return false;
 	out->table_id = table_id;
 	if (!bifang_fields_find(&fields,
 							&(BifangLookup){"primary_key_pkey", {BIFANG_IS(table_id)}, snap}, &row))

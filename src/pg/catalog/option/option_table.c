@@ -23,6 +23,7 @@
 
 #include "base/ascii.h"
 #include "net/token/token.h"
+#include "pg/catalog/option/removed.h"
 #include "pg/server/attempt.h"
 #include "pg/server/cache.h"
 #include "pg/server/changed.h"
@@ -50,9 +51,9 @@ is_stored_in(Oid catalog, AttrNumber column, const DefElem *option)
 
 /* A validator gets all options of an object, and is not told which of them the statement sets. */
 static bool
-is_stored(const BfOption *d, const char *value)
+is_stored(const char *name, const char *value)
 {
-	const DefElem *option = makeDefElem(pstrdup(d->name), (Node *) makeString(pstrdup(value)), -1);
+	const DefElem *option = makeDefElem(pstrdup(name), (Node *) makeString(pstrdup(value)), -1);
 
 	return is_stored_in(ForeignServerRelationId, Anum_pg_foreign_server_srvoptions, option) ||
 		   is_stored_in(ForeignTableRelationId, Anum_pg_foreign_table_ftoptions, option);
@@ -65,12 +66,18 @@ may_be_dumped(void)
 	return bifang_dump_form() != BIFANG_DUMP_NONE;
 }
 
+/* True if the option may be one that an earlier release has stored. */
+static bool
+may_be_old(const char *name, const char *value)
+{
+	return IsBinaryUpgrade || may_be_dumped() || is_stored(name, value);
+}
+
 /* A blank at the end is hard to see, and would name another directory. Release 0.3 took it. */
 static void
 check_path_end(const BfOption *d, const char *value)
 {
-	if (bf_ascii_space(value[strlen(value) - 1]) && !IsBinaryUpgrade && !may_be_dumped() &&
-		!is_stored(d, value))
+	if (bf_ascii_space(value[strlen(value) - 1]) && !may_be_old(d->name, value))
 		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
 						errmsg("option \"%s\" ends with a space or a line end", d->name),
 						errhint("Remove it. If it is part of the name, write a slash after it.")));
@@ -343,6 +350,8 @@ bifang_option_check(List *options, int place)
 	{
 		const BfOption *d;
 
+		if (bifang_option_is_removed(g->name) && may_be_old(g->name, g->value))
+			continue;
 		bifang_check_refusal(bf_option_expect(g->name, place, &d, r), r);
 		take(d, g->value, &ignored);
 		check(d, g->value);

@@ -14,9 +14,10 @@
 #include "utils/syscache.h"
 #include "utils/varlena.h"
 
-#include "read/format/patterns.h"
+#include "pg/catalog/option/removed.h"
 #include "pg/catalog/rows/release.h"
 #include "pg/server/cache.h"
+#include "pg/server/dump_script.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
@@ -80,12 +81,30 @@ check_together(const BifangOptions *o)
 	bifang_check_refusal(bf_options_check_table(&o->values, &o->format->facts, name, r), r);
 }
 
-/* Release 0.2 had no pattern for any depth: two stars were one. */
-static void
-follow_compatibility(BifangOptions *o)
+bool
+bifang_differs_in_0_2(const BifangOptions *o)
 {
-	if (o->compatibility == BF_RULES_0_2 && o->location != NULL)
-		o->location = bf_pattern_of_one_depth(pstrdup(o->location));
+	return o->format->file_format != NULL || o->value != BF_VALUES_BYTES ||
+		   o->key != BF_VALUES_BYTES;
+}
+
+/* Raises if the table would read other rows than a stored option compatibility asks for. */
+static void
+check_rules(const BifangOptions *o, const List *table_options)
+{
+	if (bifang_differs_in_0_2(o) &&
+		bifang_rules_in(table_options, bifang_rules_in(GetForeignServer(o->serverid)->options,
+													   BIFANG_RELEASE_CURRENT)) ==
+			BIFANG_RELEASE_0_2 &&
+		bifang_dump_form() == BIFANG_DUMP_NONE)
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+			 errmsg("foreign table \"%s\" has the rules of release 0.2", get_rel_name(o->relid)),
+			 errdetail("This release may read other rows for it."),
+			 errhint(
+				 "Run ALTER EXTENSION bifang_fdw UPDATE. If that is done, check that the table's "
+				 "location names the right files, and drop its option \"compatibility\".")));
 }
 
 void
@@ -102,7 +121,7 @@ bifang_options_get(Oid foreigntableid, BifangOptions *out)
 	out->own_map = out->location_map != server_map;
 	Assert(out->format != NULL && OidIsValid(out->serverid) && OidIsValid(out->userid));
 	check_together(out);
-	follow_compatibility(out);
+	check_rules(out, table->options);
 }
 
 void

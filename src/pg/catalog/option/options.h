@@ -51,6 +51,8 @@ extern List *bifang_servers(void);
 
 /* Palloc'd in the current context. Raises when options contradict each other. */
 extern void bifang_options_get(Oid foreigntableid, BifangOptions *out);
+/* True if release 0.2 chose other files or other members of records for such a table. */
+extern bool bifang_differs_in_0_2(const BifangOptions *o);
 extern void bifang_server_options_get(Oid serverid, BifangOptions *out);
 extern void
 bifang_column_options_get(Oid foreigntableid, AttrNumber attnum, BifangColumnOptions *out);

@@ -160,15 +160,13 @@ field_value(Form_pg_attribute att, Size entry, const char *object, bool *isnull)
 static void *
 read_row(const BifangFields *f, Relation rel, HeapTuple tuple, void *object)
 {
-	const int natts = RelationGetNumberOfAttributes(rel);
 	Datum values[COLUMNS_MAX];
 	bool nulls[COLUMNS_MAX];
 
 	Assert(f->n <= COLUMNS_MAX);
-	bifang_rows_read(rel, tuple, natts >= f->n_required && natts < f->n ? natts : f->n, values,
-					 nulls);
+	bifang_rows_read(rel, tuple, f->n, values, nulls);
 	memset(object, 0, f->size);
-	for (int i = 0; i < natts; i++)
+	for (int i = 0; i < f->n; i++)
 		if (!nulls[i])
 			read_field(TupleDescAttr(RelationGetDescr(rel), i), f->offsets[i], values[i], object);
 	if (f->row != BIFANG_NO_MEMBER)

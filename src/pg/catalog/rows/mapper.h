@@ -13,7 +13,7 @@
  *
  * The column's type decides the member's: a C string for text, the OID of a schema for name, a List
  * for arrays of text, oid and integer, and a Datum for other types of variable length. Zero stands
- * for NULL in those, and in timestamps. A table of an earlier release may lack the last columns.
+ * for NULL in those, and in timestamps.
  */
 #ifndef BIFANG_PG_CATALOG_ROWS_MAPPER_H
 #define BIFANG_PG_CATALOG_ROWS_MAPPER_H
@@ -56,13 +56,12 @@ typedef struct BifangFields
 	Size row;  /* offset of the member that gets the row's TID, or BIFANG_NO_MEMBER */
 	int n;
 	const Size *offsets; /* a BIFANG_MEMBER() for each column */
-	int n_required;		 /* least number of columns; reading a table with fewer raises an error */
 } BifangFields;
 
-/* Initializes a BifangFields for a table that must have all the listed columns. */
-#define BIFANG_FIELDS(table, type, row, columns)                                \
-	{                                                                           \
-		table, sizeof(type), row, lengthof(columns), columns, lengthof(columns) \
+/* Initializes a BifangFields for a table with the listed columns. */
+#define BIFANG_FIELDS(table, type, row, columns)             \
+	{                                                        \
+		table, sizeof(type), row, lengthof(columns), columns \
 	}
 
 /* ---- look-ups ---- */
@@ -113,7 +112,7 @@ extern bool bifang_fields_find(const BifangFields *f, const BifangLookup *lookup
 extern List *bifang_fields_list(const BifangFields *f, const BifangLookup *lookup);
 /*
  * Returns the latest rows that have `oid` in `column`, or all rows for InvalidAttrNumber, as
- * palloc'd structs. Returns NIL if the extension's version has no such table. *is_own, unless NULL,
+ * palloc'd structs. Returns NIL in a database without the extension. *is_own, unless NULL,
  * tells whether this transaction wrote the last row. If `f` maps no columns, the list has NULL for
  * each row.
  */

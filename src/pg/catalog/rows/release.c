@@ -4,6 +4,7 @@
 #include "pg/catalog/rows/release.h"
 
 #include "catalog/pg_extension.h"
+#include "commands/extension.h"
 #include "utils/builtins.h"
 #include "utils/fmgroids.h"
 
@@ -25,28 +26,37 @@ version_of_extension(void)
 }
 
 bool
-bifang_release_is_reached(BifangRelease release)
+bifang_release_is_served(void)
 {
-	return bf_release_of_version(version_of_extension()) >= (int) release;
+	const int release = bf_release_of_version(version_of_extension());
+
+	return release == BIFANG_RELEASE_CURRENT || release == BIFANG_RELEASE_CURRENT - 1;
 }
 
-/* Every update of the extension changes one of its relations. */
+/* The answer is kept until a relation changes, as one does in every update of the extension. */
 void
 bifang_release_check(void)
 {
 	static uint64 checked_at = 0;
 	const uint64 before = bifang_cache_version(BIFANG_WATCH_RELATIONS);
 	const char *version;
+	bool is_newer;
 
-	if (checked_at == before)
+	if (checked_at == before ||
+		(creating_extension && CurrentExtensionObject == get_extension_oid("bifang_fdw", true)))
 		return;
 	version = version_of_extension();
-	if (bf_release_of_version(version) > BIFANG_RELEASE_CURRENT)
-		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-						errmsg("extension \"bifang_fdw\" is newer than its library"),
-						errdetail("The extension has version %s, and the library has version %s.",
-								  version, BIFANG_VERSION),
-						errhint("Install release %s or a later one on this server, and restart it.",
-								version)));
+	is_newer = bf_release_of_version(version) > BIFANG_RELEASE_CURRENT;
+	if (version[0] != '\0' && !bifang_release_is_served())
+		ereport(ERROR,
+				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+				 is_newer ? errmsg("extension \"bifang_fdw\" is newer than its library")
+						  : errmsg("extension \"bifang_fdw\" is too old for its library"),
+				 errdetail("The extension has version %s, and the library has version %s.", version,
+						   BIFANG_VERSION),
+				 is_newer
+					 ? errhint("Install release %s or a later one on this server, and restart it.",
+							   version)
+					 : errhint("Run ALTER EXTENSION bifang_fdw UPDATE.")));
 	checked_at = before;
 }

@@ -1,5 +1,8 @@
 /*
- * pg/catalog/rows/release.h: the releases, and the rule that a library refuses a newer extension.
+ * pg/catalog/rows/release.h: the versions of the extension that this library serves.
+ *
+ * It serves its own version, and the one before for a rolling upgrade. No code asks which of the
+ * two a database has, so whatever is stored before ALTER EXTENSION UPDATE is the same as after it.
  */
 #ifndef BIFANG_PG_CATALOG_ROWS_RELEASE_H
 #define BIFANG_PG_CATALOG_ROWS_RELEASE_H
@@ -22,11 +25,12 @@ typedef enum BifangRelease
 	BIFANG_RELEASE_CURRENT = BIFANG_RELEASE_0_7
 } BifangRelease;
 
-/* Has ALTER EXTENSION UPDATE brought the database to that release? Until then an older library may
- * still open its tables. */
-extern bool bifang_release_is_reached(BifangRelease release);
-/* Raises an error if the database's extension is newer than this library, which might take a new
- * stored form for an old one. The answer is kept until a relation changes. */
+/* True if the database has the extension, in a version that this library serves. */
+extern bool bifang_release_is_served(void);
+/*
+ * Raises an error if the database's extension has a version that this library does not serve. The
+ * update's own scripts pass.
+ */
 extern void bifang_release_check(void);
 
 #endif

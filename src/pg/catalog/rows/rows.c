@@ -12,7 +12,6 @@
 #include "catalog/pg_am.h"
 #include "catalog/pg_collation.h"
 #include "commands/sequence.h"
-#include "commands/extension.h"
 #include "executor/executor.h"
 #include "mb/pg_wchar.h"
 #include "miscadmin.h"
@@ -81,12 +80,6 @@ known_relid(const char *name)
 	return relid;
 }
 
-bool
-bifang_rows_exist(const char *name)
-{
-	return OidIsValid(known_relid(name));
-}
-
 /* A relation can join the extension without a change of its own, so its absence is checked again.
  */
 Oid
@@ -100,10 +93,7 @@ bifang_rows_relid(const char *name)
 	if (!OidIsValid(relid))
 		ereport(ERROR,
 				(errcode(ERRCODE_UNDEFINED_OBJECT), errmsg("\"bifang.%s\" does not exist", name),
-				 errhint(OidIsValid(get_extension_oid("bifang_fdw", true))
-							 ? "The extension is older than the library. Run ALTER EXTENSION "
-							   "bifang_fdw UPDATE."
-							 : "Run CREATE EXTENSION bifang_fdw in this database.")));
+				 errhint("Run CREATE EXTENSION bifang_fdw in this database.")));
 	return relid;
 }
 

@@ -28,8 +28,6 @@
 extern Oid bifang_rows_find(const char *name);
 /* The same, known once found; raises when the extension is not there. `name` is a literal. */
 extern Oid bifang_rows_relid(const char *name);
-/* For a table that an older version of the extension lacks; as quick as the function above. */
-extern bool bifang_rows_exist(const char *name);
 extern Relation bifang_rows_open(const char *name, LOCKMODE mode);
 
 /* A table and one of its indexes, open for many scans. */

@@ -17,19 +17,12 @@ typedef struct Row
 static const Size columns[] = {AT(table_id), AT(catalog), AT(alias.ns), AT(alias.name)};
 static const BifangFields fields = BIFANG_FIELDS("table_alias", Row, AT(place), columns);
 
-static bool
-has_aliases(void)
-{
-	return OidIsValid(bifang_rows_find("table_alias"));
-}
-
 static Row
 find_row(const BifangLookup *lookup)
 {
 	Row row = {0};
 
-	if (has_aliases())
-		(void) bifang_fields_find(&fields, lookup, &row);
+	(void) bifang_fields_find(&fields, lookup, &row);
 	return row;
 }
 
@@ -69,8 +62,6 @@ bifang_alias_delete(int64 table_id)
 void
 bifang_alias_set(int64 table_id, const char *catalog, BifangName alias)
 {
-	if (!has_aliases())
-		return;
 	bifang_alias_delete(table_id);
 	bifang_fields_write(&fields,
 						&(Row){table_id, catalog, alias.name != NULL ? alias : (BifangName){0}});

@@ -2,7 +2,7 @@
  * pg/catalog/tables/aliases.h: rows of bifang.table_alias: the SQL name of a lake table, where it
  * differs from the name in the catalog. pg/ddl/tables/names.h has the rules.
  *
- * All functions see the newest rows. Before ALTER EXTENSION UPDATE there are no aliases.
+ * All functions see the newest rows.
  */
 #ifndef BIFANG_PG_CATALOG_TABLES_ALIASES_H
 #define BIFANG_PG_CATALOG_TABLES_ALIASES_H

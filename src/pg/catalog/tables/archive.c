@@ -33,12 +33,6 @@ static const Size columns[] = {AT(table_id),	  AT(is.id),
 static const BifangFields fields =
 	BIFANG_FIELDS("archived_snapshot", Row, BIFANG_NO_MEMBER, columns);
 
-bool
-bifang_archive_exists(void)
-{
-	return bifang_rows_exist(fields.table);
-}
-
 /* A snapshot comes a second time if the table's pointer was set back. */
 void
 bifang_archive_insert(int64 table_id, const BfIceArchived *snapshot)
@@ -52,7 +46,7 @@ find(const BifangLookup *lookup)
 {
 	Row *row = palloc(sizeof *row);
 
-	return bifang_archive_exists() && bifang_fields_find(&fields, lookup, row) ? &row->is : NULL;
+	return bifang_fields_find(&fields, lookup, row) ? &row->is : NULL;
 }
 
 const BfIceArchived *
@@ -85,8 +79,6 @@ bifang_archive_at(int64 table_id, int64 ms, Snapshot snap)
 List *
 bifang_archive_list(int64 table_id, Snapshot snap)
 {
-	if (!bifang_archive_exists())
-		return NIL;
 	return bifang_fields_list(&fields, &(BifangLookup){BY_SEQUENCE, {BIFANG_IS(table_id)}, snap});
 }
 
@@ -96,8 +88,6 @@ bifang_archive_visit(int64 table_id, bool (*visit)(void *arg, const BfIceArchive
 	BifangCursor c;
 	Row row;
 
-	if (!bifang_archive_exists())
-		return;
 	bifang_cursor_open(&c, &fields,
 					   &(BifangLookup){BY_SEQUENCE, {BIFANG_IS(table_id)}, .backward = true});
 	while (bifang_cursor_next(&c, &row) && visit(arg, &row.is))
@@ -184,11 +174,9 @@ bifang_archive_forget_tables(void)
 	BifangLakeTable table;
 	Row row = {0};
 
-	while (bifang_archive_exists() &&
-		   bifang_fields_find(
-			   &fields,
-			   &(BifangLookup){BY_ID, {BIFANG_BETWEEN(row.table_id + 1, PG_INT64_MAX)}, snap},
-			   &row))
+	while (bifang_fields_find(
+		&fields, &(BifangLookup){BY_ID, {BIFANG_BETWEEN(row.table_id + 1, PG_INT64_MAX)}, snap},
+		&row))
 		if (!bifang_catalog_table_by_id(row.table_id, snap, &table) &&
 			!bifang_fields_find(
 				&dropped, &(BifangLookup){"dropped_table_pkey", {BIFANG_IS(row.table_id)}, snap},

@@ -3,8 +3,7 @@
  *
  * The transaction that takes a snapshot out of the metadata inserts its row, so a reader finds it
  * in one of the two places. Garbage removal spares its files while the row exists
- * (pg/maintain/gc/file_queue.c). Before ALTER EXTENSION UPDATE there is no archive, and nothing is
- * found in it.
+ * (pg/maintain/gc/file_queue.c).
  */
 #ifndef BIFANG_PG_CATALOG_TABLES_ARCHIVE_H
 #define BIFANG_PG_CATALOG_TABLES_ARCHIVE_H
@@ -16,7 +15,6 @@
 
 #include "iceberg/table/archive.h"
 
-extern bool bifang_archive_exists(void);
 extern void bifang_archive_insert(int64 table_id, const BfIceArchived *snapshot);
 
 /*

@@ -16,19 +16,13 @@ static const BifangFields fields = BIFANG_FIELDS(TABLE, BifangEngineView, AT(pla
 static const BifangFields names = BIFANG_FIELDS(TABLE, BifangEngineView, AT(place), name_columns);
 
 bool
-bifang_engine_views_are_stored(void)
-{
-	return OidIsValid(bifang_rows_find(TABLE));
-}
-
-bool
 bifang_engine_view_find(const char *catalog, const char *ns, const char *name,
 						BifangEngineView *out)
 {
 	const BifangLookup lookup = {
 		BY_NAME, {BIFANG_IS_TEXT(catalog), BIFANG_IS_TEXT(ns), BIFANG_IS_TEXT(name)}};
 
-	return bifang_engine_views_are_stored() && bifang_fields_find(&fields, &lookup, out);
+	return bifang_fields_find(&fields, &lookup, out);
 }
 
 List *
@@ -36,7 +30,7 @@ bifang_engine_views(const char *catalog)
 {
 	const BifangLookup lookup = {BY_NAME, {BIFANG_IS_TEXT(catalog)}};
 
-	return bifang_engine_views_are_stored() ? bifang_fields_list(&names, &lookup) : NIL;
+	return bifang_fields_list(&names, &lookup);
 }
 
 void
@@ -56,7 +50,7 @@ bifang_engine_views_drop(const char *catalog)
 {
 	const BifangLookup lookup = {BY_NAME, {BIFANG_IS_TEXT(catalog)}};
 
-	if (bifang_engine_views_are_stored() && bifang_fields_delete_all(&names, &lookup) > 0)
+	if (bifang_fields_delete_all(&names, &lookup) > 0)
 		ereport(NOTICE,
 				(errmsg("the views of other engines in catalog \"%s\" are dropped", catalog)));
 }

@@ -1,7 +1,7 @@
 /*
  * pg/catalog/tables/engine_views.h: rows of bifang.iceberg_view, the views of other engines.
  *
- * All functions see the latest rows. An extension before 0.6 lacks the table, and so has no views.
+ * All functions see the latest rows.
  */
 #ifndef BIFANG_PG_CATALOG_TABLES_ENGINE_VIEWS_H
 #define BIFANG_PG_CATALOG_TABLES_ENGINE_VIEWS_H
@@ -21,8 +21,6 @@ typedef struct BifangEngineView
 	ItemPointerData place; /* the row's TID; invalid for a new view */
 } BifangEngineView;
 
-/* Returns true if the extension's version can store views. */
-extern bool bifang_engine_views_are_stored(void);
 /* Returns false if there is no such view. `out` may be NULL. */
 extern bool bifang_engine_view_find(const char *catalog, const char *ns, const char *name,
 									BifangEngineView *out);

@@ -31,10 +31,8 @@ row_of(const char *key, BifangSees sees)
 	else if (real != NULL)
 		key = bifang_rows_stored_path(real);
 	row.key = pstrdup(bifang_shown(key));
-	if (bifang_rows_exist("last_file"))
-		(void) bifang_fields_find(
-			&fields, &(BifangLookup){"last_file_pkey", {BIFANG_IS_TEXT(row.key)}, .sees = sees},
-			&row);
+	(void) bifang_fields_find(
+		&fields, &(BifangLookup){"last_file_pkey", {BIFANG_IS_TEXT(row.key)}, .sees = sees}, &row);
 	return row;
 }
 
@@ -56,6 +54,6 @@ bifang_last_file_set(const char *key, const char *path)
 	if (path == NULL && row.path != NULL)
 		bifang_fields_delete(&fields, &row);
 	row.path = path;
-	if (path != NULL && bifang_rows_exist("last_file"))
+	if (path != NULL)
 		bifang_fields_write(&fields, &row);
 }

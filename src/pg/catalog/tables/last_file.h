@@ -2,8 +2,7 @@
  * pg/catalog/tables/last_file.h: rows of bifang.last_file: the metadata file with which a table
  * left the catalog. Its directory cannot tell, because commits that were rolled back leave files.
  *
- * `key` is the table's uuid, or its directory if neither its row nor a ledger had one. Before ALTER
- * EXTENSION UPDATE, nothing is remembered.
+ * `key` is the table's uuid, or its directory if neither its row nor a ledger had one.
  */
 #ifndef BIFANG_PG_CATALOG_TABLES_LAST_FILE_H
 #define BIFANG_PG_CATALOG_TABLES_LAST_FILE_H

@@ -110,7 +110,7 @@ bifang_size_find(const char *catalog, const char *ns, const char *name, Snapshot
 bool
 bifang_size_is_missing(int64 table_id)
 {
-	return bifang_rows_exist("recorded_size") && !find_record(table_id, NULL, NULL);
+	return !find_record(table_id, NULL, NULL);
 }
 
 void
@@ -120,8 +120,6 @@ bifang_size_record(int64 table_id, const BfIceTable *t)
 	BifangRecordedSize old;
 	BifangCursor c;
 
-	if (!bifang_rows_exist("recorded_size"))
-		return;
 	size = size_of_metadata(table_id, t);
 	bifang_cursor_open(
 		&c, &fields,
@@ -137,6 +135,5 @@ bifang_size_record(int64 table_id, const BfIceTable *t)
 void
 bifang_size_forget(int64 table_id)
 {
-	if (bifang_rows_exist("recorded_size"))
-		bifang_rows_delete_of("recorded_size", "recorded_size_pkey", table_id);
+	bifang_rows_delete_of("recorded_size", "recorded_size_pkey", table_id);
 }

@@ -19,8 +19,7 @@
 
 enum
 {
-	TABLES_ID = 7,
-	TABLES_UUID /* the last column before release 0.5 */
+	TABLES_ID = 7
 };
 
 typedef struct Row
@@ -35,8 +34,7 @@ typedef struct Row
 #define AT(member) BIFANG_MEMBER(Row, member)
 static const Size columns[] = {AT(t.catalog), AT(t.ns), AT(t.name), AT(location), AT(previous),
 							   AT(type),	  AT(t.id), AT(t.uuid), AT(made_by),  AT(t.creator)};
-static const BifangFields fields = {"iceberg_tables",  sizeof(Row), BIFANG_NO_MEMBER,
-									lengthof(columns), columns,		TABLES_UUID};
+static const BifangFields fields = BIFANG_FIELDS("iceberg_tables", Row, BIFANG_NO_MEMBER, columns);
 
 static void
 open_named(BifangCursor *c, const BifangLakeTable *t, Snapshot snap, LOCKMODE lock)
@@ -251,8 +249,7 @@ new_table_id(void)
 		int64 id = bifang_rows_new_id("iceberg_tables_table_id_seq", "iceberg_tables",
 									  "iceberg_tables_table_id_key", TABLES_ID);
 
-		if (!OidIsValid(bifang_rows_find("dropped_table")) ||
-			!bifang_rows_has_id("dropped_table", "dropped_table_pkey", 1, id))
+		if (!bifang_rows_has_id("dropped_table", "dropped_table_pkey", 1, id))
 			return id;
 	}
 }

@@ -34,8 +34,8 @@ typedef struct Row
 static const Size columns[] = {AT(catalog),	   AT(stored), AT(server_name),
 							   AT(owner_name), AT(origin), AT(by_name)};
 static const BifangFields catalogs = BIFANG_FIELDS("catalog", Row, BIFANG_NO_MEMBER, columns);
-static const BifangFields shares = {"catalog_share",	   sizeof(Row), BIFANG_NO_MEMBER,
-									lengthof(columns) - 1, columns,		lengthof(columns) - 1};
+static const BifangFields shares = {"catalog_share", sizeof(Row), BIFANG_NO_MEMBER,
+									lengthof(columns) - 1, columns};
 
 /* A restored extension has another table, though database and cluster may be the same. */
 static char *
@@ -479,9 +479,6 @@ bifang_catalog_server(const char *name)
 	Oid server = InvalidOid;
 	Row row;
 
-	/* An update from release 0.1 reads tables before it has made this one. */
-	if (!OidIsValid(bifang_rows_find("catalog")))
-		return InvalidOid;
 	visit_begin(&v, &catalogs, AccessShareLock);
 	while (visit_next(&v, &row))
 		if (strcmp(row.catalog, name) == 0)

@@ -38,12 +38,6 @@ static const Size columns[] = {AT(table_id),
 							   AT(ingested_at)};
 static const BifangFields fields = BIFANG_FIELDS("bad_record", Row, BIFANG_NO_MEMBER, columns);
 
-bool
-bifang_bad_records_are_kept(void)
-{
-	return OidIsValid(bifang_rows_find("bad_record"));
-}
-
 void
 bifang_bad_record_insert(int64 table_id, const char *topic, int32 partition,
 						 const BfBadRecord *record)
@@ -73,8 +67,6 @@ bifang_bad_records_delete(const BifangBadRecords *which)
 	BifangCursor c;
 	Row row;
 
-	if (!bifang_bad_records_are_kept())
-		return 0;
 	bifang_cursor_open(&c, &fields,
 					   &(BifangLookup){"bad_record_table_idx",
 									   {BIFANG_IS(which->table_id)},

@@ -20,8 +20,6 @@ typedef struct BifangBadRecords
 	int64 before; /* selects records ingested before this TimestampTz */
 } BifangBadRecords;
 
-/* True if bifang.bad_record exists. It is missing until the extension is updated. */
-extern bool bifang_bad_records_are_kept(void);
 extern void bifang_bad_record_insert(int64 table_id, const char *topic, int32 partition,
 									 const BfBadRecord *record);
 /* Deletes the selected records, and returns their number. */

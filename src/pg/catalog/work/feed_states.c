@@ -17,38 +17,26 @@ static const Size columns[] = {AT(table_id),		 AT(topic),			AT(offsets),
 							   AT(verified_offsets), AT(verified_rows), AT(difference)};
 static const BifangFields fields = BIFANG_FIELDS(TABLE_NAME, BifangFeedState, AT(row), columns);
 
-bool
-bifang_feed_states_are_kept(void)
-{
-	return OidIsValid(bifang_rows_find(TABLE_NAME));
-}
-
 BifangFeedState
 bifang_feed_state(int64 table_id, const char *topic, Snapshot snap)
 {
 	BifangFeedState s = {.table_id = table_id, .topic = topic};
 
-	if (bifang_feed_states_are_kept())
-		(void) bifang_fields_find(
-			&fields,
-			&(BifangLookup){INDEX_NAME, {BIFANG_IS(table_id), BIFANG_IS_TEXT(topic)}, snap}, &s);
+	(void) bifang_fields_find(
+		&fields, &(BifangLookup){INDEX_NAME, {BIFANG_IS(table_id), BIFANG_IS_TEXT(topic)}, snap},
+		&s);
 	return s;
 }
 
 List *
 bifang_feed_states(int64 table_id, Snapshot snap)
 {
-	return bifang_feed_states_are_kept()
-			   ? bifang_fields_list(&fields,
-									&(BifangLookup){INDEX_NAME, {BIFANG_IS(table_id)}, snap})
-			   : NIL;
+	return bifang_fields_list(&fields, &(BifangLookup){INDEX_NAME, {BIFANG_IS(table_id)}, snap});
 }
 
 void
 bifang_feed_state_store(const BifangFeedState *s)
 {
-	if (!bifang_feed_states_are_kept())
-		return;
 	bifang_fields_write(&fields, s);
 	bifang_changed_note(s->table_id);
 }

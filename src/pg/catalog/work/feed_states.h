@@ -32,8 +32,6 @@ typedef struct BifangFeedState
 	const char *difference;		  /* what the last comparison has found; NULL: nothing */
 } BifangFeedState;
 
-/* False until the extension is updated. Then all functions find nothing, and store nothing. */
-extern bool bifang_feed_states_are_kept(void);
 /* Returns the row, or an empty one that is not stored. A NULL snapshot is the latest. */
 extern BifangFeedState bifang_feed_state(int64 table_id, const char *topic, Snapshot snap);
 /* Returns all BifangFeedState * of a table. */

@@ -21,7 +21,6 @@
 
 enum
 {
-	GARBAGE_QUEUED = 5, /* the last column before release 0.4 */
 	GARBAGE_BYTES = 7
 };
 
@@ -40,8 +39,7 @@ static const Size columns[] = {AT(g.path) | BIFANG_AS_PATH,
 							   AT(g.table_id),
 							   AT(g.bytes) | BIFANG_NULL_IF_ZERO,
 							   AT(writers)};
-static const BifangFields fields = {"garbage",		   sizeof(Row), AT(g.row),
-									lengthof(columns), columns,		GARBAGE_QUEUED};
+static const BifangFields fields = BIFANG_FIELDS("garbage", Row, AT(g.row), columns);
 
 static Datum
 writers_datum(const BifangGarbage *g)
@@ -83,14 +81,10 @@ bifang_catalog_insert_garbage_since(const char *path, bool is_dir, const char *r
 		.path = unconstify(char *, path), .is_dir = is_dir, .reason = reason, .queued_at = since});
 }
 
-/* The scripts that update earlier releases read the queue before it has its last columns. */
 static BifangLookup
 of_table(int64 table_id, Snapshot snap, LOCKMODE lock)
 {
-	return (BifangLookup){table_id == 0 && !bifang_rows_exist(INDEX) ? NULL : INDEX,
-						  {BIFANG_IS(table_id)},
-						  snap,
-						  .lock = lock};
+	return (BifangLookup){INDEX, {BIFANG_IS(table_id)}, snap, .lock = lock};
 }
 
 List *

@@ -1,5 +1,5 @@
 /*
- * pg/catalog/work/suspects.c: see suspects.h. An extension before version 0.6 keeps none.
+ * pg/catalog/work/suspects.c: see suspects.h.
  */
 #include "pg/catalog/work/suspects.h"
 
@@ -24,7 +24,7 @@ bifang_suspects(int64 table_id, int64 *sequence)
 {
 	const BifangLookup lookup = {
 		"suspect_commit_table_idx", {BIFANG_IS(table_id)}, .lock = AccessShareLock};
-	List *all = bifang_rows_exist(fields.table) ? bifang_fields_list(&fields, &lookup) : NIL;
+	List *all = bifang_fields_list(&fields, &lookup);
 
 	bifang_foreach (const Suspect, s, all)
 		*sequence = Min(*sequence, s->sequence);
@@ -43,8 +43,7 @@ void
 bifang_suspect_store(int64 table_id, int64 sequence)
 {
 	bifang_suspects_delete(bifang_suspects(table_id, &sequence));
-	if (bifang_rows_exist(fields.table))
-		bifang_fields_write(&fields, &(Suspect){table_id, sequence});
+	bifang_fields_write(&fields, &(Suspect){table_id, sequence});
 }
 
 void

@@ -1,5 +1,5 @@
 /*
- * pg/catalog/work/warnings.c: see warnings.h. An extension before version 0.4 keeps none.
+ * pg/catalog/work/warnings.c: see warnings.h.
  */
 #include "pg/catalog/work/warnings.h"
 
@@ -55,8 +55,6 @@ bifang_warning_store(int64 table_id, const char *message, const char *hint)
 {
 	const Stored *replaced;
 
-	if (!bifang_rows_exist(TABLE_NAME))
-		return;
 	replaced = replaced_by(warnings_of(table_id), message);
 	if (replaced != NULL)
 		bifang_fields_delete(&fields, replaced);
@@ -67,7 +65,7 @@ bifang_warning_store(int64 table_id, const char *message, const char *hint)
 bool
 bifang_warning_is_recent(int64 table_id, const char *message, TimestampTz since)
 {
-	bifang_foreach (const Stored, s, bifang_rows_exist(TABLE_NAME) ? warnings_of(table_id) : NIL)
+	bifang_foreach (const Stored, s, warnings_of(table_id))
 		if (s->at > since && bf_warnings_are_alike(s->message, message))
 			return true;
 	return false;
@@ -76,7 +74,7 @@ bifang_warning_is_recent(int64 table_id, const char *message, TimestampTz since)
 void
 bifang_warning_withdraw(int64 table_id, const char *message)
 {
-	bifang_foreach (const Stored, s, bifang_rows_exist(TABLE_NAME) ? warnings_of(table_id) : NIL)
+	bifang_foreach (const Stored, s, warnings_of(table_id))
 		if (strcmp(s->message, message) == 0)
 			bifang_fields_delete(&fields, s);
 }
@@ -86,8 +84,6 @@ bifang_warnings_delete(int64 table_id, TimestampTz before)
 {
 	int64 n = 0;
 
-	if (!bifang_rows_exist(TABLE_NAME))
-		return 0;
 	bifang_foreach (const Stored, stored, warnings_of(table_id))
 		if (stored->at < before)
 		{

@@ -32,7 +32,6 @@
 #include "pg/ddl/columns/constraints.h"
 #include "pg/ddl/columns/retype.h"
 #include "pg/ddl/columns/rewrite.h"
-#include "pg/ddl/options/alter_branch.h"
 #include "pg/ddl/tables/comments.h"
 #include "pg/ddl/tables/primary_key.h"
 #include "pg/dml/keys/keys.h"
@@ -165,7 +164,7 @@ change_default(Alteration *a, BfArena *arena, int i, const BfField *field)
 static void
 drop_column(Alteration *a, const BfField *field)
 {
-	bool local = bifang_columns_are_local(&a->t);
+	bool local = a->t.options.alter_columns == BF_ALTER_LOCAL;
 	KeptColumn kept = {field, local ? InvalidOid : bifang_column_other_user(&a->t, field)};
 
 	if (local || OidIsValid(kept.user))
@@ -194,7 +193,7 @@ compare_column(Alteration *a, BfArena *arena, int i)
 	if (!now->named && !before->named && strcmp(before->name, now->name) != 0 &&
 		strcmp(field->name, now->name) != 0)
 	{
-		if (bifang_columns_are_local(&a->t))
+		if (a->t.options.alter_columns == BF_ALTER_LOCAL)
 			a->renamed_here = lappend_int(a->renamed_here, i);
 		else
 			bf_ice_changes_add(&a->changes, BF_ICE_COLUMN_RENAME, field->id)->field.name =
@@ -249,8 +248,6 @@ add_column(Alteration *a, int i)
 							   a->t.row.name, now->field_id)));
 	change = bf_ice_changes_add(&a->changes, BF_ICE_COLUMN_ADD, 0);
 	change->field.name = now->name;
-	if (now->lake_type == BF_LAKE_TYPE_VARIANT)
-		bifang_table_check_variants();
 	bifang_type_stored_as(now->lake_type, now->typid, now->typmod, now->n_dims, &change->field);
 	bifang_tell_of_decimal_as_text(&change->field, now->typid, now->lake_type);
 	change->field.required = now->not_null;
@@ -658,11 +655,7 @@ follow_options(const EventTriggerData *trigger)
 
 	bifang_foreach_oid (
 		table, options != NIL ? bifang_tables_of_event(CreateCommandTag(trigger->parsetree)) : NIL)
-	{
-		if (bifang_logical_files_is_among(options))
-			bifang_logical_files_altered(table);
 		bifang_layout_altered(table, options);
-	}
 }
 
 Datum

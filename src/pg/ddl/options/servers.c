@@ -26,7 +26,6 @@
 #include "pg/catalog/identity.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/tables/walls.h"
-#include "pg/ddl/options/alter_branch.h"
 #include "pg/ddl/options/share_files.h"
 #include "pg/server/spi.h"
 #include "pg/catalog/work/intents.h"
@@ -254,7 +253,6 @@ options_altered(const ForeignServer *s, List *changes)
 	if (s == NULL)
 		return;
 	bifang_check_tables_of_server(s->serverid);
-	bifang_logical_files_server_altered(s->serverid, changes);
 	bifang_share_files(s->serverid, changes);
 }
 

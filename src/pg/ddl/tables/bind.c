@@ -283,8 +283,7 @@ choose_name(void *arg)
 	if (c.standing != BIFANG_CATALOG_OWN && c.standing != BIFANG_CATALOG_SHARED)
 		return;
 	if (n->may_bind && bifang_name_find(c.name, name, &row) &&
-		(!n->ns_given || strcmp(row.ns, o->ns) == 0) &&
-		!OidIsValid(bifang_name_withheld_by(&row, n->ns_given)))
+		(!n->ns_given || strcmp(row.ns, o->ns) == 0))
 	{
 		o->ns = row.ns;
 		o->table = row.name;

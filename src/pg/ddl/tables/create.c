@@ -26,7 +26,6 @@
 #include "iceberg/table/history.h"
 #include "iceberg/table/private.h"
 #include "pg/catalog/cache.h"
-#include "pg/catalog/rows/release.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/created.h"
 #include "pg/catalog/tables/sizes.h"
@@ -89,8 +88,6 @@ add_field(BifangNewColumns *columns, const char *name, Oid typid, int32 typmod, 
 	Assert(f->name == NULL);
 	f->name = bifang_to_utf8(name);
 	f->required = required;
-	if (lake_type == BF_LAKE_TYPE_VARIANT)
-		bifang_table_check_variants();
 	bifang_type_stored_as(lake_type, typid, typmod, n_dims, f);
 	bifang_tell_of_decimal_as_text(f, typid, lake_type);
 	columns->declared[i] =
@@ -370,22 +367,15 @@ default_properties(const BifangOptions *o, int more)
 {
 	Properties p = private_properties(o, more + 4 + (int) lengthof(beside_writers));
 
+	if (bifang_options_outside(o))
+		return p;
 	/* Each commit writes a metadata file, so tables that are ours from the start don't keep all. */
-	if (!bifang_options_outside(o))
-		add_property(&p,
-					 bifang_release_is_reached(BIFANG_RELEASE_0_6) ? BF_ICE_SWEEP_OLD_METADATA
-																   : BF_ICE_DELETE_OLD_METADATA,
-					 "true");
-	if (!bifang_options_outside(o) && bifang_release_is_reached(BIFANG_RELEASE_0_5))
-	{
-		add_property(&p, BF_ICE_FLUSH_HISTORY, BF_ICE_HISTORY_SHORT);
-		add_property(&p, BF_ICE_PRIVATE_BY_DEFAULT, "true");
-		if (o->logical_files != BF_LOGICAL_BRANCH)
-			add_property(&p, BF_ICE_PRIVATE_BRANCH, "0");
-	}
-	if (!bifang_options_outside(o) && bifang_release_is_reached(BIFANG_RELEASE_0_6))
-		for (size_t i = 0; i < lengthof(beside_writers); i++)
-			add_property(&p, beside_writers[i][0], beside_writers[i][1]);
+	add_property(&p, BF_ICE_SWEEP_OLD_METADATA, "true");
+	add_property(&p, BF_ICE_FLUSH_HISTORY, BF_ICE_HISTORY_SHORT);
+	add_property(&p, BF_ICE_PRIVATE_BY_DEFAULT, "true");
+	add_property(&p, BF_ICE_PRIVATE_BRANCH, "0");
+	for (size_t i = 0; i < lengthof(beside_writers); i++)
+		add_property(&p, beside_writers[i][0], beside_writers[i][1]);
 	return p;
 }
 

@@ -103,8 +103,6 @@ infer(void *arg)
 void
 bifang_infer_columns(const BifangOptions *o)
 {
-	if (o->compatibility == BF_RULES_0_2)
-		return;
 	if (!has_columns_or_parent(o->relid))
 		infer(unconstify(BifangOptions *, o));
 	else if (bifang_format_takes(o->format, BF_OPTIONS_TEXT) && o->inferred_options == NULL)

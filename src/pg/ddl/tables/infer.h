@@ -11,7 +11,7 @@
 /*
  * Gives a new foreign table that has neither columns nor a parent the columns and options that
  * IMPORT FOREIGN SCHEMA would declare, or raises. A declared table of text files gets only the
- * options, and a table with compatibility '0.2' gets nothing.
+ * options.
  */
 extern void bifang_infer_columns(const BifangOptions *o);
 

@@ -7,25 +7,9 @@
 #include "utils/lsyscache.h"
 #include "utils/rel.h"
 
-#include "iceberg/commit/commit.h"
-#include "iceberg/commit/commit_thin.h"
-#include "iceberg/spec/shared.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/server/lists.h"
-
-bool
-bifang_columns_are_local(const BifangTable *t)
-{
-	const BfIceMetadata *m = t->ice->metadata;
-
-	if (t->options.alter_columns != BF_ALTER_AS_MADE)
-		return t->options.alter_columns == BF_ALTER_LOCAL;
-	/* Every later version gives a new table both properties. */
-	return !bf_ice_is_local_copy(m) && bf_ice_property(m, BIFANG_ORIGIN_PROPERTY) != NULL &&
-		   bf_ice_property(m, BF_ICE_DELETE_OLD_METADATA) == NULL &&
-		   bf_ice_property(m, BF_ICE_SWEEP_OLD_METADATA) == NULL;
-}
 
 /* A table that is read as of a snapshot or time has the columns of then. */
 static bool

@@ -9,11 +9,6 @@
 
 #include "pg/table/table.h"
 
-/*
- * True if DROP COLUMN and RENAME COLUMN leave the lake table unchanged. The option alter_columns
- * decides. Without it, this is true for lake tables of version 0.1, where both commands were local.
- */
-extern bool bifang_columns_are_local(const BifangTable *t);
 /* Returns another foreign table that reads this top-level field, or InvalidOid. */
 extern Oid bifang_column_other_user(const BifangTable *t, const BfField *field);
 

@@ -11,11 +11,6 @@
  *   RENAME orders TO old         old             orders       old
  *   CREATE orders                orders          orders_2     orders
  *   DROP orders, CREATE orders   orders          orders_2     orders
- *
- * In release 0.2 the SQL name never moved, and nothing recorded a rename. That stays so for a
- * foreign table with compatibility '0.2', with one correction: while such a table has another name
- * than its lake table, it withholds the SQL name, because a new table of that name would share its
- * rows.
  */
 #ifndef BIFANG_PG_DDL_TABLES_NAMES_H
 #define BIFANG_PG_DDL_TABLES_NAMES_H
@@ -43,22 +38,6 @@ extern bool bifang_name_find(const char *catalog, BifangName name, BifangLakeTab
 extern void bifang_name_give(const BifangLakeTable *row, BifangName name);
 /* Removes this SQL name (alias) from whichever lake table has it. */
 extern void bifang_name_give_up(const char *catalog, BifangName name);
-/*
- * Returns the renamed foreign table of release 0.2 that keeps new tables from binding to this lake
- * table by name, or InvalidOid. `ns_given` says that the new table has the option namespace, so
- * schemas do not matter.
- */
-extern Oid bifang_name_withheld_by(const BifangLakeTable *row, bool ns_given);
-/*
- * Records the lake table's catalog name as its SQL name, unless it has an alias. A renamed foreign
- * table of release 0.2 then cannot keep new tables from binding to it.
- */
-extern void bifang_name_confirm(const BifangLakeTable *row);
-/*
- * Keeps the name of a foreign table that is about to be dropped bound to its lake table, even if
- * renamed tables of release 0.2 use that lake table too.
- */
-extern void bifang_name_outlive(Oid relid);
 /* Returns the wanted name if no lake table has it, or else adds the first free number: orders_2. */
 extern const char *bifang_name_unused(const char *catalog, BifangName wanted);
 

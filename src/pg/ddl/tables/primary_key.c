@@ -428,7 +428,7 @@ is_column_of_key(Relation rel, const char *name)
 		return false;
 	lock_alone(RelationGetRelid(rel), "ALTER TABLE", &t);
 	at = bifang_column_field(t.ice->schema, TupleDescAttr(RelationGetDescr(rel), attnum - 1));
-	return at >= 0 && !bifang_columns_are_local(&t) &&
+	return at >= 0 && t.options.alter_columns != BF_ALTER_LOCAL &&
 		   !OidIsValid(bifang_column_other_user(&t, &t.ice->schema->fields[at]));
 }
 

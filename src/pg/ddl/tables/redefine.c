@@ -108,8 +108,6 @@ wanted_field(Oid relid, Form_pg_attribute att, const BfField *old)
 		getBaseType(att->atttypid) == JSONBOID)
 		o.lake_type = BF_LAKE_TYPE_VARIANT;
 	bifang_type_stored_as(o.lake_type, att->atttypid, att->atttypmod, att->attndims, field);
-	if (old == NULL && o.lake_type == BF_LAKE_TYPE_VARIANT)
-		bifang_table_check_variants();
 	return field;
 }
 

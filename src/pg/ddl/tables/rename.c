@@ -147,14 +147,6 @@ bifang_follow_rename(Oid relid, BifangName old)
 	if (bifang_name_equal(old, now) || !bifang_find_bound(relid, &o, &row))
 		return;
 	name = bifang_alias_of(&row);
-	if (o.compatibility == BF_RULES_0_2 && !bifang_owns_lake_table(relid) &&
-		bifang_name_equal(name, (BifangName){row.ns, row.name}))
-	{
-		/* The name stays, and can be withheld again if this table had it. */
-		if (strcmp(name.name, old.name) == 0)
-			bifang_alias_delete(row.id);
-		return;
-	}
 	bifang_name_give_up(row.catalog, old);
 	if (bifang_owns_lake_table(relid))
 		follow_with_lake_table(&o, &row, moved_name((BifangName){row.ns, row.name}, old, now));

@@ -238,10 +238,6 @@ bifang_restore_sink(Relation rel, bool whole_table)
 		check_second_pass(relid, whole_table);
 	else if (r->state == BIFANG_RESTORING_TWIN)
 		r = bifang_renew_choose_twin(relid);
-	/* Before the extension's update, a job cannot see that the table was kept, so this raises. */
-	if (r == NULL && whole_table && !bifang_rows_exist("restoring_table") &&
-		bifang_client_is("pg_restore") && bifang_has_any_row(relid))
-		(void) bifang_rows_relid("restoring_table");
 	if (r == NULL || r->state == BIFANG_RESTORING_LOADING)
 		return NULL;
 	if (r->state == BIFANG_RESTORING_DISTURBED)

@@ -19,7 +19,6 @@
 #include "utils/lsyscache.h"
 #include "utils/rel.h"
 
-#include "pg/catalog/rows/release.h"
 #include "pg/ddl/columns/noted.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/ddl/tables/indexes.h"
@@ -200,10 +199,6 @@ bifang_utility_index(const BifangUtility *u, Node *stmt)
 
 	if (!OidIsValid(n.relid) || !bifang_columns_reach_lake(n.relid))
 		return false;
-	if (!bifang_release_is_reached(BIFANG_RELEASE_0_5))
-		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-						errmsg("indexes need version 0.5 of extension \"bifang_fdw\""),
-						errhint("Run ALTER EXTENSION bifang_fdw UPDATE.")));
 	if (index->concurrent)
 		PreventInTransactionBlock(u->context == PROCESS_UTILITY_TOPLEVEL,
 								  "CREATE INDEX CONCURRENTLY");

@@ -18,7 +18,6 @@
 #include "utils/rel.h"
 
 #include "pg/ddl/options/table_options.h"
-#include "pg/catalog/rows/release.h"
 #include "pg/ddl/tables/copy.h"
 #include "pg/ddl/tables/indexes.h"
 #include "pg/ddl/tables/key_name.h"
@@ -281,8 +280,7 @@ copy_indexes(const List *copied, CreateForeignTableStmt *stmt)
 												  bifang_index_name(schema, table->relname, columns,
 																	"idx", indexes, NIL),
 												  columns));
-	if (indexes != NIL && bifang_option_in(stmt->options, "indexes") == NULL &&
-		bifang_release_is_reached(BIFANG_RELEASE_0_5))
+	if (indexes != NIL && bifang_option_in(stmt->options, "indexes") == NULL)
 		stmt->options =
 			lappend(stmt->options, bifang_option_change("indexes", bifang_indexes_text(indexes)));
 }

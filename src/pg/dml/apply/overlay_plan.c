@@ -23,20 +23,10 @@
 #include "pg/server/pins.h"
 #include "pg/server/version.h"
 
-PG_FUNCTION_INFO_V1(bifang_is_current);
-
 /* The cost of fetching and decoding a record, in calls of an operator. */
 #define RECORD_OPERATORS 100
 
 /* ---- the lake table's side ---- */
-
-/* Releases up to 0.5 put this function into plans, and their scripts still declare it. */
-Datum
-bifang_is_current(PG_FUNCTION_ARGS)
-{
-	ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-					errmsg("bifang.is_current() cannot be called directly")));
-}
 
 static void
 hide_replaced(void *arg, BifangWorklist *w)

@@ -17,7 +17,6 @@
 
 #include "pg/catalog/feeds.h"
 #include "pg/catalog/position.h"
-#include "pg/catalog/rows/release.h"
 #include "pg/catalog/waiting_records.h"
 #include "pg/server/lists.h"
 #include "pg/table/write/modify.h"
@@ -48,8 +47,7 @@ position_of(Oid relid, Snapshot snap)
 	bifang_modify_check_settled(point.table_id, "bifang.position()");
 	bifang_waiting_records_exclude(relid, snap);
 	now = bifang_position_now(&o, &point, snap);
-	if (bifang_release_is_reached(BIFANG_RELEASE_0_5))
-		bf_position_describe_history(&now, point.table->metadata);
+	bf_position_describe_history(&now, point.table->metadata);
 	if (bifang_writer_exists(point.table_id))
 	{
 		/* None can be assigned under a Gather. */

@@ -277,8 +277,6 @@ bifang_deleter_try_file(BifangRowDeleter *t, BifangSource file, int64 record_cou
 	bool is_free;
 
 	bifang_deleter_open(t);
-	if (!bifang_deleted_takes_many(t->deleted))
-		return false;
 	bifang_latch_all_rows(table_id);
 	is_free = !bifang_deleted_find_any(t->deleted, table_id, file.key, seen) &&
 			  bifang_row_locks_of_others(t->locks, table_id, file.key, 0, PG_INT64_MAX) == NIL;

@@ -51,7 +51,7 @@ bifang_digester_new(const BfIceTable *seen, Snapshot snap, const BfVector *key, 
 {
 	BifangRowDigester *m;
 
-	if (!bf_ice_is_local_copy(seen->metadata) || !bifang_rows_exist("row_mark"))
+	if (!bf_ice_is_local_copy(seen->metadata))
 		return NULL;
 	m = BIFANG_NEW(BifangRowDigester, CurrentMemoryContext,
 				   bifang_arena(CurrentMemoryContext, "marks", BIFANG_ARENA_MAX_SCAN), seen, snap,

@@ -96,9 +96,7 @@ takes_loads(const BifangTable *t)
 {
 	const BifangOptions *o = &t->options;
 
-	/* Tables of earlier releases get their option only from the update. */
-	if (o->direct_load == BF_DIRECT_OFF || location_of(t->ice) == NULL ||
-		!bifang_rows_exist("release"))
+	if (o->direct_load == BF_DIRECT_OFF || location_of(t->ice) == NULL)
 		return false;
 	if (o->direct_load != BF_DIRECT_ON &&
 		(asks_for_wal(o) || is_in_data_directory(location_of(t->ice)) ||

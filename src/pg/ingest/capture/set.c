@@ -6,7 +6,6 @@
 #include "access/transam.h"
 #include "utils/lsyscache.h"
 
-#include "pg/catalog/rows/release.h"
 #include "pg/ingest/capture/shape.h"
 #include "pg/server/lists.h"
 
@@ -19,7 +18,7 @@ bifang_set_rules(const BifangMirrorSet *set)
 BfMirrorRelease
 bifang_mirror_release(void)
 {
-	return bifang_release_is_reached(BIFANG_RELEASE_0_5) ? BF_MIRRORS_0_5 : BF_MIRRORS_0_4;
+	return BF_MIRRORS_0_5;
 }
 
 BfSourceShape *

@@ -111,9 +111,9 @@ store_state(BifangFeedRun *r, const BifangFeedState *stored, const BifangFeedMar
 
 	s->offsets = bifang_feed_mark_text(mark);
 	s->is_behind = !mark->all || s->held != NIL;
-	if (!bifang_feed_states_are_kept() || !bf_same_text(s->offsets, stored->offsets) ||
-		s->is_behind != stored->is_behind || list_length(s->held) != list_length(stored->held))
-		bifang_feed_store(r->a->relid, s);
+	if (!bf_same_text(s->offsets, stored->offsets) || s->is_behind != stored->is_behind ||
+		list_length(s->held) != list_length(stored->held))
+		bifang_feed_state_store(s);
 }
 
 static void

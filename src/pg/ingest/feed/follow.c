@@ -105,8 +105,7 @@ bifang_feeds_to_follow(Oid serverid)
 {
 	Search s = {serverid};
 
-	bifang_foreach_oid (relid,
-						bifang_feed_states_are_kept() ? bifang_foreign_tables(serverid) : NIL)
+	bifang_foreach_oid (relid, bifang_foreign_tables(serverid))
 	{
 		s.relid = relid;
 		if (bifang_may_be_feed(relid))

@@ -41,8 +41,6 @@ typedef struct BifangFeedRun
 
 /* Under the newest snapshot. Raises while a setting asks for another state than the newest. */
 extern BifangFeedMark bifang_feed_current_mark(const BifangOptions *feed);
-/* Stores a state with a new mark; before the extension is updated, in the table's property. */
-extern void bifang_feed_store(Oid relid, const BifangFeedState *state);
 
 /* records.c */
 

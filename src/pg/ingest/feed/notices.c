@@ -90,7 +90,7 @@ bifang_feed_tell(BifangFeedRun *r)
 
 	if (r->tally.n_rows > 0)
 		check_columns(r);
-	if (r->tally.rows > 0 && bifang_feed_states_are_kept())
+	if (r->tally.rows > 0)
 		report_new_members(r);
 	if (n_bad > 0)
 		ereport(WARNING, (errmsg_plural("topic \"%s\" had %lld bad record",

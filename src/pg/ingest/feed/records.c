@@ -44,8 +44,7 @@ bifang_feed_keep_bad_record(void *run, int32 partition, const BfBadRecord *recor
 {
 	BifangFeedRun *r = run;
 
-	if ((r->is_rereading != NULL && *r->is_rereading) || !bifang_bad_records_are_kept() ||
-		record->entry <= r->last_bad[partition])
+	if ((r->is_rereading != NULL && *r->is_rereading) || record->entry <= r->last_bad[partition])
 		return;
 	r->last_bad[partition] = record->entry;
 	bifang_bad_record_insert(r->a->table_id, r->a->feed->topic, partition, record);

@@ -25,15 +25,6 @@ bifang_feed_current_mark(const BifangOptions *feed)
 }
 
 void
-bifang_feed_store(Oid relid, const BifangFeedState *state)
-{
-	if (bifang_feed_states_are_kept())
-		bifang_feed_state_store(state);
-	else
-		bifang_publish_offsets(relid, state);
-}
-
-void
 bifang_feed_leave_to_job(int64 table_id, const char *topic)
 {
 	BifangFeedState s = bifang_feed_state(table_id, topic, NULL);

@@ -296,7 +296,7 @@ store_first_offsets(const BifangFeedStatement *s, const BifangOptions *topic, in
 	}
 	state.offsets = bifang_feed_mark_text(&mark);
 	state.held = NIL;
-	bifang_feed_store(s->target, &state);
+	bifang_feed_state_store(&state);
 }
 
 Datum

@@ -18,7 +18,6 @@
 
 #include "iceberg/table/history.h"
 #include "pg/catalog/cache.h"
-#include "pg/catalog/rows/release.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/work/warnings.h"
 #include "pg/dml/change/concurrent_move.h"
@@ -84,9 +83,7 @@ has_foreign_commit(const BifangMirrorCheck *last, const BifangLakeTable *row)
 TimestampTz
 bifang_mirror_check_due(const BifangOptions *o, const BifangLakeTable *row)
 {
-	const BifangMirror *m = o->verify_interval > 0 && bifang_release_is_reached(BIFANG_RELEASE_0_6)
-								? bifang_mirror_of(o->relid)
-								: NULL;
+	const BifangMirror *m = o->verify_interval > 0 ? bifang_mirror_of(o->relid) : NULL;
 	const TimestampTz now = GetCurrentTimestamp();
 	TimestampTz due;
 

@@ -9,7 +9,6 @@
 #include "utils/lsyscache.h"
 #include "utils/timestamp.h"
 
-#include "pg/catalog/rows/release.h"
 #include "pg/dml/apply/writer.h"
 #include "pg/ingest/capture/shape.h"
 #include "pg/ingest/mirror/alerts.h"
@@ -76,8 +75,7 @@ bifang_copy_check(BifangCopy *c)
 	bifang_shape_check(shape);
 	if (!equal(bifang_shape_leaf_oids(shape), c->mirror->leaves) ||
 		(c->mirror->name != NULL && strcmp(c->mirror->name, shape->name) != 0) ||
-		(bifang_writers_left(c->run, c->mirror, shape) != NIL &&
-		 bifang_release_is_reached(BIFANG_RELEASE_0_5)))
+		bifang_writers_left(c->run, c->mirror, shape) != NIL)
 		bifang_upstream_refuse_changed(shape);
 	c->leaves = is_whole(c) ? c->mirror->leaves : c->mirror->has.pending;
 	bifang_foreach_oid (leaf, c->leaves)

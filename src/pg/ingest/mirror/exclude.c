@@ -9,7 +9,6 @@
 #include "utils/varlena.h"
 
 #include "base/wildcard.h"
-#include "pg/catalog/rows/release.h"
 #include "pg/ingest/capture/shape.h"
 #include "pg/server/lists.h"
 
@@ -194,9 +193,6 @@ bifang_exclude_note(const BifangMirrorSet *set, BifangMirror *m, const BfSourceS
 			is_named || (marks != NIL ? was_partial && mark[0] != '+'
 									  : list_member(m->has.left_out, makeString(pstrdup(c->name))));
 
-		/* Before its update, the extension stores no marks, but only names. */
-		if (is_named && mark[0] != '-' && !bifang_release_is_reached(BIFANG_RELEASE_0_5))
-			m->has.left_out = list_append_unique(m->has.left_out, makeString(pstrdup(c->name)));
 		found = lappend(found, unconstify(char *, mark));
 		seen = add_mark(seen, c, is_out);
 		is_partial |= is_out;

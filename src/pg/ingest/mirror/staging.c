@@ -63,12 +63,6 @@ is_for(const BifangStaging *s, const BifangMirror *m)
 		   get_rel_namespace(s->table) == m->schema;
 }
 
-bool
-bifang_staging_is_possible(void)
-{
-	return OidIsValid(bifang_rows_find(TABLE_NAME));
-}
-
 BifangStaging *
 bifang_staging_of(const BifangMirror *m)
 {

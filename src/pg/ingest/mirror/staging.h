@@ -31,8 +31,6 @@ typedef struct BifangStaging
 	ItemPointerData row;
 } BifangStaging;
 
-/* True if bifang.mirror_copy exists. It is missing until the extension is updated. */
-extern bool bifang_staging_is_possible(void);
 extern bool bifang_staging_becomes_mirror(const BifangMirrorSet *set, const BifangMirror *m);
 /* Returns the staging table of the mirror's current copy, or NULL. */
 extern BifangStaging *bifang_staging_of(const BifangMirror *m);

@@ -53,7 +53,7 @@ bool
 bifang_steps_are_needed(const BifangCopy *c)
 {
 	return bifang_copy_step_kb > 0 && c->bytes > least_step_bytes() &&
-		   c->mirror->restarts < BIFANG_COPY_RESTARTS_MAX && bifang_staging_is_possible();
+		   c->mirror->restarts < BIFANG_COPY_RESTARTS_MAX;
 }
 
 BifangMirror *

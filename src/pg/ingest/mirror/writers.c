@@ -15,7 +15,6 @@
 #include "utils/timestamp.h"
 
 #include "mirror/older_writers.h"
-#include "pg/catalog/rows/release.h"
 #include "pg/ingest/capture/locks.h"
 #include "pg/ingest/capture/shape.h"
 #include "pg/server/lists.h"
@@ -32,13 +31,11 @@ typedef struct Waiting
 } Waiting;
 
 /* The entries of a mirror that is due for a copy. The other leaves go on under doubts while new
- * ones are copied, and a copier began after the wait. Before its update, the extension
- * stores no entries, so writers could delay a copy for ever. */
+ * ones are copied, and a copier began after the wait. */
 static BfEntries
 entries_of(const BifangRun *r, const BifangMirror *m, const BfSourceShape *shape)
 {
-	const bool awaits_types = m->has.pending == NIL && r->runner != BIFANG_RUNNER_COPIER &&
-							  bifang_release_is_reached(BIFANG_RELEASE_0_5);
+	const bool awaits_types = m->has.pending == NIL && r->runner != BIFANG_RUNNER_COPIER;
 
 	return (BfEntries){bifang_source_ids(m->entries), shape,
 					   awaits_types ? BF_AWAITS_ALL : BF_AWAITS_LEAVES};
@@ -94,8 +91,7 @@ renew(Waiting *w, BifangMirror *m, BfEntries *e)
 void
 bifang_writers_note_types(const BifangRun *r, BifangMirror *m, const BfSourceShape *shape)
 {
-	if (bf_shape_has_new_parts(bifang_mirror_shape(m), shape) &&
-		bifang_release_is_reached(BIFANG_RELEASE_0_5))
+	if (bf_shape_has_new_parts(bifang_mirror_shape(m), shape))
 		renew(&(Waiting){r}, m, &(BfEntries){bifang_source_ids(m->entries), shape});
 }
 

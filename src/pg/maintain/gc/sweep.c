@@ -47,8 +47,6 @@ bifang_sweep_due(const BifangLakeTable *row)
 	BfSweepRule rule;
 	TimestampTz due;
 
-	if (!bifang_rows_exist("sweep"))
-		return DT_NOEND;
 	if (!bifang_sweep_record_find(row->id, &last))
 		return GetCurrentTimestamp();
 	rule = rule_now();

@@ -164,13 +164,6 @@ column_name(const BifangImport *im, const char *table, const BfSchema *schema, i
 	return name;
 }
 
-/* Release 0.2 declared neither the types that a table was created with nor defaults. */
-static bool
-is_plain(const BifangImport *im)
-{
-	return im->options.compatibility == BF_RULES_0_2;
-}
-
 List *
 bifang_import_spelling(const BfColumnSpelling *c)
 {
@@ -281,7 +274,7 @@ append_columns(BifangImport *im, const char *table, const BfSchema *schema)
 		const char *name = column_name(im, table, schema, i, taken);
 		BfLakeType lake_type = BF_LAKE_TYPE_USUAL;
 		const char *declared =
-			im->lake == NULL || is_plain(im) ? NULL : bifang_declared_type(im->lake, f, &lake_type);
+			im->lake == NULL ? NULL : bifang_declared_type(im->lake, f, &lake_type);
 		Oid typid;
 		int32 typmod;
 
@@ -304,7 +297,7 @@ append_columns(BifangImport *im, const char *table, const BfSchema *schema)
 						 quote_identifier(name),
 						 declared != NULL ? declared : bifang_pg_type_text(typid, typmod));
 		append_column_options(im, schema, i, name, lake_type);
-		if (f->write_default != NULL && !f->write_default->is_null && !is_plain(im))
+		if (f->write_default != NULL && !f->write_default->is_null)
 			append_default(im, f, name);
 	}
 	return true;
@@ -364,8 +357,6 @@ bifang_import_end(BifangImport *im)
 		bifang_import_option(im, "format", im->options.format->name);
 	if (im->options.location_map != im->server_map)
 		bifang_import_option(im, "location_map", im->options.location_map);
-	if (im->options.compatibility != im->server_compatibility)
-		bifang_import_option(im, "compatibility", is_plain(im) ? "0.2" : "current");
 	appendStringInfoChar(&im->command, ')');
 	im->commands = lappend(im->commands, im->command.data);
 	im->names = lappend(im->names, pstrdup(im->table));
@@ -406,7 +397,6 @@ bifangImportForeignSchema(ImportForeignSchemaStmt *stmt, Oid serverOid)
 	bifang_server_options_get(serverOid, &im.options);
 	im.server_format = im.options.format;
 	im.server_map = im.options.location_map;
-	im.server_compatibility = im.options.compatibility;
 	bifang_import_options_get(stmt->options, &im.options);
 	if (im.options.format->needs_location && im.options.location == NULL)
 		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),

@@ -45,7 +45,6 @@ typedef struct BifangImport
 	BifangOptions options;
 	const BifangFormat *server_format; /* what the server's tables are without an option */
 	const char *server_map;			   /* its location map */
-	BfCompatibility server_compatibility;
 	List *commands;
 	List *names;	 /* of tables that have a command */
 	bool valid_json; /* what the schema calls JSON is, so that jsonb can hold it */

@@ -30,13 +30,12 @@
 
 /* Where the lake would store a wider type, the decoder has to know the declared one. */
 static void
-refine(BfField *f, Oid typid, int32 typmod, bool rounds_times)
+refine(BfField *f, Oid typid, int32 typmod)
 {
 	typid = getBaseTypeAndTypmod(typid, &typmod);
 	if (f->type.kind == BF_KIND_LIST)
 		refine(f->children,
-			   f->children->type.kind == BF_KIND_LIST ? typid : get_element_type(typid), typmod,
-			   rounds_times);
+			   f->children->type.kind == BF_KIND_LIST ? typid : get_element_type(typid), typmod);
 	else if (f->type.kind == BF_KIND_STRUCT)
 	{
 		TupleDesc desc = lookup_rowtype_tupdesc_copy(typid, -1);
@@ -45,7 +44,7 @@ refine(BfField *f, Oid typid, int32 typmod, bool rounds_times)
 		for (int i = 0; i < desc->natts && n < f->n_children; i++)
 			if (!TupleDescAttr(desc, i)->attisdropped)
 				refine(&f->children[n++], TupleDescAttr(desc, i)->atttypid,
-					   TupleDescAttr(desc, i)->atttypmod, rounds_times);
+					   TupleDescAttr(desc, i)->atttypmod);
 	}
 	else if (typid == JSONOID || typid == JSONBOID)
 		f->type = BF_TYPE(JSON);
@@ -55,8 +54,7 @@ refine(BfField *f, Oid typid, int32 typmod, bool rounds_times)
 		f->doc = typmod < 0 ? BF_VALUE_NUMERIC : bifang_pg_type_text(typid, typmod);
 	else if (typid == INTERVALOID)
 		f->doc = BF_VALUE_INTERVAL;
-	else if ((typid == TIMEOID || typid == TIMESTAMPOID || typid == TIMESTAMPTZOID) &&
-			 typmod >= 0 && rounds_times)
+	else if ((typid == TIMEOID || typid == TIMESTAMPOID || typid == TIMESTAMPTZOID) && typmod >= 0)
 		f->doc = psprintf("%d", typmod);
 }
 
@@ -102,18 +100,18 @@ scale_of(const char *text)
 }
 
 bool
-bifang_values_try_type(BfField *f, const BifangOptions *o, Form_pg_attribute att)
+bifang_values_try_type(BfField *f, Form_pg_attribute att)
 {
 	if (bifang_type_try_member(att->atttypid, att->atttypmod, att->attndims, f) != NULL)
 		return false;
-	refine(f, att->atttypid, att->atttypmod, o->compatibility != BF_RULES_0_2);
+	refine(f, att->atttypid, att->atttypmod);
 	return true;
 }
 
 static void
-set_type(BfField *f, const BifangOptions *o, Form_pg_attribute att)
+set_type(BfField *f, Form_pg_attribute att)
 {
-	if (!bifang_values_try_type(f, o, att))
+	if (!bifang_values_try_type(f, att))
 		ereport(ERROR,
 				(errcode(ERRCODE_FDW_INVALID_DATA_TYPE),
 				 errmsg("column \"%s\" of type %s cannot be a member of a record",
@@ -158,7 +156,7 @@ add_members(BfValueSpec *spec, const BifangOptions *o, Relation rel)
 			continue;
 		Assert(spec->schema.n_fields > spec->reason_field);
 		f->name = name;
-		set_type(f, o, att);
+		set_type(f, att);
 		m.in_base64 = co.base64_scale != NULL;
 		m.scale = m.in_base64 ? scale_of(co.base64_scale) : 0;
 		m.for_lake = o->feeds_parent;
@@ -231,9 +229,7 @@ bifang_values_source(const BifangOptions *o, bool of_key)
 									message != NULL ? pstrdup(bifang_to_utf8(message)) : NULL},
 					   .schemas = schemas != NULL ? pstrdup(bifang_to_utf8(schemas)) : NULL,
 					   .is_key = of_key,
-					   .mends_text = o->invalid_text == BF_INVALID_TEXT_REPLACE,
-					   .is_literal = !of_key && o->compatibility == BF_RULES_0_2 &&
-									 o->envelope == BF_ENVELOPE_NONE};
+					   .mends_text = o->invalid_text == BF_INVALID_TEXT_REPLACE};
 
 	if (bf_values_have_schemas(s.encoding.format) && schemas == NULL)
 		s.registry = bifang_values_registry(o, &s);

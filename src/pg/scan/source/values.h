@@ -26,7 +26,7 @@ typedef struct BifangLogColumns
 /* How keys or values are encoded, without their field. It has a registry of its own. */
 extern BfValueSource bifang_values_source(const BifangOptions *o, bool of_key);
 /* Sets the type in which members are decoded for the column; false if there is none. */
-extern bool bifang_values_try_type(BfField *f, const BifangOptions *o, Form_pg_attribute att);
+extern bool bifang_values_try_type(BfField *f, Form_pg_attribute att);
 /* Where the server reads time zones. */
 extern const char *bifang_zone_dir(void);
 /* Palloc'd. Where values are bytes its schema is the log's. */

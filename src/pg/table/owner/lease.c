@@ -190,9 +190,8 @@ bifang_lease_begin(const char *warehouse)
 						 .known = {BF_LEASE_HELD},
 						 .since = GetCurrentTimestamp()};
 
-	if (!OidIsValid(bifang_rows_find("lease")) ||
-		(!bf_is_uri(warehouse) &&
-		 (bifang_real_path(warehouse) == NULL || bifang_in_data_directory(warehouse))))
+	if (!bf_is_uri(warehouse) &&
+		(bifang_real_path(warehouse) == NULL || bifang_in_data_directory(warehouse)))
 		return;
 	fresh.name = bifang_lease_name();
 	bifang_foreach (const BifangLease, l, bifang_lease_rows())

@@ -146,14 +146,11 @@ bifang_is_guest(BfStore *store, const BifangLakeTable *row)
 void
 bifang_report_guest(const BifangLakeTable *row, int level)
 {
-	ereport(
-		level,
-		(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-		 errmsg("the directory of lake table %s.%s belongs to another database", row->ns,
-				row->name),
-		 errdetail("That database would delete new files there."),
-		 errhint("If that database is gone for good, call bifang.adopt(). A copy can change its "
-				 "tables by SQL once the extension is updated to version 0.6.")));
+	ereport(level, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+					errmsg("the directory of lake table %s.%s belongs to another database", row->ns,
+						   row->name),
+					errdetail("That database would delete new files there."),
+					errhint("If that database is gone for good, call bifang.adopt().")));
 }
 
 void

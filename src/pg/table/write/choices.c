@@ -129,7 +129,6 @@ find_data_place(void *arg)
 List *
 bifang_choices_refused(const BifangTable *t)
 {
-	const BfIceMetadata *m = t->ice->metadata;
 	BfArena *a = bifang_arena(CurrentMemoryContext, "properties", BIFANG_ARENA_MAX_METADATA);
 	List *refused = NIL;
 	const ErrorData *error;
@@ -140,16 +139,5 @@ bifang_choices_refused(const BifangTable *t)
 	else if ((error = bifang_attempt(find_data_place, unconstify(BifangTable *, t))) != NULL)
 		refused = lappend(refused, psprintf("INSERT: %s", error->message));
 	bifang_arena_free(a);
-	if (t->options.compatibility != BF_RULES_0_2)
-		return refused;
-	for (int update = 0; update <= 1; update++)
-	{
-		bf_error_clear(&err);
-		if (bf_ice_check_row_changes(m, update, &err) != BF_OK)
-			refused = add_refusal(refused, update ? "UPDATE" : "DELETE", &err);
-	}
-	if (!bf_ice_property_bool(m, BF_ICE_GC_ENABLED, true))
-		refused = lappend(refused, pstrdup("bifang.expire(): table property \"" BF_ICE_GC_ENABLED
-										   "\" is \"false\""));
 	return refused;
 }

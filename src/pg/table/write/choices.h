@@ -24,11 +24,7 @@ extern void bifang_choices_check(const BifangTable *t, const char *only);
  * UPDATE.
  */
 extern void bifang_choices_check_change(const BifangTable *t, bool update);
-/*
- * Returns the writes that release 0.2 allowed and the table refuses, each as "DELETE: table
- * property ...", in the database's encoding. For a table of a later release, only refusals that
- * stop new rows.
- */
+/* Returns why the table takes no new rows, as "INSERT: table property ...", or NIL. */
 extern List *bifang_choices_refused(const BifangTable *t);
 
 /*

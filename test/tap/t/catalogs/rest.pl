@@ -206,8 +206,7 @@ like(said('TABLE d'), qr/demands scan planning on the server/, 'planning on the 
 
 for ([ "catalog 'rest'", qr/needs option "catalog_uri"/ ], [ "catalog_uri 'http://127.0.0.1:1'", qr/needs catalog 'rest' or 'hive'/ ],
 	[ "catalog 'rest', catalog_uri 'http://u:p\@127.0.0.1:1'", qr/must be http/ ], [ "catalog 'hive', catalog_uri 'thrift://127.0.0.1:0'", qr/must be thrift/ ],
-	[ "catalog 'hive', catalog_uri 'thrift://127.0.0.1:1', catalog_auth 'kerberos'", qr/Kerberos.* not supported/ ],
-	[ "catalog 'rest', catalog_uri 'http://127.0.0.1:1', logical_files 'branch'", qr/only branch main/ ])
+	[ "catalog 'hive', catalog_uri 'thrift://127.0.0.1:1', catalog_auth 'kerberos'", qr/Kerberos.* not supported/ ])
 {
 	like(said("CREATE SERVER bad FOREIGN DATA WRAPPER bifang_fdw OPTIONS ($_->[0])"), $_->[1], "refused: $_->[0]");
 }

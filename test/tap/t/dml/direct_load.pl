@@ -193,10 +193,6 @@ for my $case ([ 'embedded', q{}, 0 ], [ 'embedded', q{direct_load 'true'}, 1 ], 
 }
 create('small');
 is(sql('INSERT INTO small SELECT generate_series(1, 5000)') . loads('small'), 0, 'a small statement stays in the log');
-sql('CREATE DATABASE not_updated');
-is($node->safe_psql('not_updated', qq{CREATE EXTENSION bifang_fdw VERSION '0.3'; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse '$dir/old');
-	CREATE FOREIGN TABLE t (id int) SERVER lake; INSERT INTO t SELECT generate_series(1, 9000); SELECT count(*), count(offload_path) FROM bifang.ledger}),
-	'1|0', 'and so does a large one before the extension is updated');
 
 # ---- the worker
 

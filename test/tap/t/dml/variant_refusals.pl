@@ -12,14 +12,6 @@ sub sql { return $node->safe_psql($_[1] // 'postgres', $_[0]); }
 sub said { return ($node->psql($_[1] // 'postgres', $_[0]))[2]; }
 
 sql("CREATE FOREIGN TABLE v (id int, doc $variant) SERVER lake; INSERT INTO v VALUES (1, '[1]'); SELECT bifang.flush('v')");
-my $metadata = sql(q{SELECT metadata_location FROM bifang.iceberg_tables WHERE table_name = 'v'});
-sql('CREATE DATABASE old');
-sql(qq{CREATE EXTENSION bifang_fdw VERSION '0.4'; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw;
-	CREATE FOREIGN TABLE t (id int) SERVER lake; SELECT bifang.set_property('t', 'format-version', '3');
-	SELECT bifang.register_table('lake', 'public', 'theirs', '$metadata'); CREATE FOREIGN TABLE theirs (id int) SERVER lake}, 'old');
-my @early = ("CREATE FOREIGN TABLE v (doc $variant) SERVER lake", "ALTER TABLE t ADD doc $variant", 'INSERT INTO theirs VALUES (2)');
-like(said($_, 'old'), qr/variant.*HINT:  Run ALTER EXTENSION/s, "before the update: $_") for @early;
-is(said("ALTER EXTENSION bifang_fdw UPDATE; $early[0]; $early[1]; INSERT INTO v VALUES ('1')", 'old'), '', '... but after it');
 
 for my $type (qw(text json))
 {

@@ -126,19 +126,10 @@ for my $engine ('Java', 'PyIceberg')
 	is(they(expire($engine)) . differences($node), $equal, "$engine: the same after a commit");
 }
 
-sql(q{ALTER FOREIGN TABLE t OPTIONS (ADD logical_files 'branch')});
 optimize();
-my ($main, $branch) = (head(), head('bifang'));
+my $main = head();
 like(they(sub { delete $_[0]{properties}{'bifang.covered-parquet'} }), qr/changes the property "bifang.covered-parquet"/, 'our properties');
-like(they(set_main($branch)), qr/moves main to snapshot $branch/, 'main onto the branch');
-like(they(sub { $_[0]{refs}{bifang}{'snapshot-id'} = $main }), qr/moves branch "bifang" to snapshot $main/, 'the branch onto main');
 like(they(snapshot('append', 'source-snapshot-id' => "$main")), qr/is a copy of $main/, 'a cherry-pick of ours');
-insert();
-sql("SELECT bifang.commit('t')");
-is(they(sub { delete $_[0]{refs}{bifang} }) . differences($node), $equal, 'the branch is dropped');
-optimize();
-is(differences($node), $equal, 'and comes again');
-sql('ALTER FOREIGN TABLE t OPTIONS (DROP logical_files)');
 
 is(they(snapshot('delete')) . insert() . troubles($node), '', 'a delete that saw all rows');
 sql("SELECT bifang.commit('t'), bifang.roll('t'), bifang.offload('t')");

@@ -77,7 +77,7 @@ sub flushes_to
 		SET bifang.ref = 'main';} . listing())), $want, '... and main gets them');
 }
 
-ours(q{CREATE SERVER own FOREIGN DATA WRAPPER bifang_fdw OPTIONS (logical_files 'private')});
+ours(q{CREATE SERVER own FOREIGN DATA WRAPPER bifang_fdw});
 for my $catalog (qw(cat own))
 {
 	$server = $catalog;

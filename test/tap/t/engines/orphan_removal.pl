@@ -5,7 +5,7 @@ use File::Basename qw(basename);
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
-use Orphans qw(visible_refs remove_orphans history_of);
+use Orphans qw(visible_refs remove_orphans);
 
 my $dir = PostgreSQL::Test::Utils::tempdir();
 my $node = new_lake('orphans', options => "warehouse '$dir'", fsync => 'off', client_min_messages => 'warning');
@@ -41,30 +41,6 @@ create('former');
 rename($_, "$dir/public/former/metadata/" . basename($_)) for glob "$dir/public/former/_bifang/{_deleted-*,*.branch.json}";
 $node->restart;
 is(rows('former') . sql(q{SELECT * FROM bifang.check('former') WHERE severity <> 'notice'}) . goes_on('former'), "$kept$kept$more", 'files are found where release 0.4 has put them');
-
-# The statement converts a table, or else its next job does. A job keeps its metadata in memory until it ends.
-my %conversions = (converted => 'on', converted_later => 'off');
-for my $table (sort keys %conversions)
-{
-	create($table, q{OPTIONS (logical_files 'branch')});
-	rename($_, "$dir/public/$table/metadata/" . basename($_)) for glob "$dir/public/$table/_bifang/_*";
-	my @snapshots = split /\n/x, sql("SELECT snapshot_id FROM bifang.snapshots('$table')");
-	my $history = history_of($node, $table, @snapshots);
-
-	sql("SET bifang.create_on_ddl = $conversions{$table}; ALTER FOREIGN TABLE $table OPTIONS (SET logical_files 'private')");
-	sql(qq{CALL bifang.rest_flush('lake', '{"namespace": ["public"], "table": "$table"}')}) if $conversions{$table} eq 'off';
-	sql('SET bifang.garbage_grace = 0;' . 'SELECT FROM bifang.remove_garbage();' x 3);
-	is(join(q{ }, glob "$dir/public/$table/metadata/_*"), q{}, "$table: garbage removal takes the files that a conversion has copied");
-	remove_orphans($node, $table);
-	$node->restart;
-	is(history_of($node, $table, @snapshots), $history, "$table: the table keeps its history");
-	is(visible_refs($node, $table) . goes_on($table), "main$kept$more", 'and its rows');
-}
-
-sql(qq{CREATE FOREIGN TABLE exposed (id int) SERVER lake; SELECT FROM bifang.set_property('exposed', 'write.data.path', '$dir/public/exposed/data/below');
-	INSERT INTO exposed SELECT generate_series(1, 100000); ALTER FOREIGN TABLE exposed OPTIONS (ADD logical_files 'private')});
-remove_orphans($node, 'exposed');
-is(sql('SELECT sum(id) FROM exposed'), '5000050000', 'a conversion publishes a load that waits in data');
 
 system_or_bail('cp', '-r', "$ENV{BIFANG_TEST_DATA}/shop/orders", "$dir/theirs");
 sql(qq{SELECT FROM bifang.register_table('lake', 'public', 'theirs', '$dir/theirs'); IMPORT FOREIGN SCHEMA public LIMIT TO (theirs) FROM SERVER lake INTO public;

@@ -10,8 +10,7 @@ use Lake;
 
 rows_in_files();
 
-# With a visible branch, all files of a commit lie in one directory.
-my $node = new_lake('left', options => q{logical_files 'branch'});
+my $node = new_lake('left');
 my $dir = PostgreSQL::Test::Utils::tempdir();
 mkdir "$dir/live" or die $!;
 
@@ -22,7 +21,8 @@ sub garbage { return sql('SET bifang.garbage_grace = ' . ($_[0] // 0) . '; SELEC
 my $table = dirname(dirname(sql(q{SELECT metadata_location FROM bifang.tables WHERE foreign_table = 't'::regclass}) =~ s{^file://}{}r));
 my $live = $node->data_dir . '/bifang/live/' . sql('SELECT oid FROM pg_database WHERE datname = current_database()');
 
-sub metadata { return sort map { basename($_) } glob "$table/metadata/*"; }
+# Each commit replaces the file of the branch, so that one is left out.
+sub metadata { return sort map { basename($_) } grep { !/branch[.]json/ } glob "$table/{metadata,_bifang}/*"; }
 
 # ---- commits ----
 
@@ -33,7 +33,7 @@ for my $part (1 .. 3)
 }
 my @counting = metadata();
 is(garbage(), '0', 'nothing is left over');
-is(garbage(), '0', 'nor waits');
+is(garbage(), '2', 'but the former files of the branch');
 is_deeply([ metadata() ], \@counting, 'all metadata is there');
 
 # Rolled back, and lost in a crash.
@@ -64,7 +64,7 @@ finish_script($old);
 $node->poll_query_until('postgres', q{SELECT count(*) = 0 FROM pg_stat_activity WHERE wait_event = 'PgSleep'}) or die;
 
 # Who holds back no snapshot of this server may need them all the same, however old they are: another engine, a standby.
-utime 1, 1, glob "$table/metadata/*";
+utime 1, 1, glob "$table/{metadata,_bifang}/*";
 is(garbage(3600), '0', 'what nothing names waits for the time that others have');
 my $waits = sql('SELECT count(*) FROM bifang.garbage');
 cmp_ok($waits, '>=', 10, 'all of it');
@@ -83,7 +83,7 @@ is_deeply([ grep { !$after{$_} } @counting ], [], 'what counts is there');
 ok($after{'letter.txt'} && $after{'somebody-else.avro'}, 'and what is nobody\'s of ours');
 ok(!$after{'00009-x.metadata.json.tmp.0123456789abcdef'}, 'unfinished files are not');
 ok(!$after{'00002-older.metadata.json'}, 'nor one of a number that another one has');
-is(scalar(grep { /^snap-|-m\d+\.avro$/ } keys %after), 2 * 4 + 1, 'a list and a manifest for each commit, and the empty list of main');
+is(scalar(grep { /^_?snap-|-m\d+\.avro$/ } keys %after), 2 * 4 + 1, 'a list and a manifest for each commit, and the empty list of main');
 is(sql('SELECT count(*) FROM bifang.garbage'), '0', 'nothing waits');
 is(differences($node), '0 lost, 0 invented; 0 lost, 0 invented', 'all rows');
 is(sql(q{SELECT * FROM bifang.check('t')}), '', 'check');
@@ -105,7 +105,7 @@ my @many = metadata();
 garbage() for 1 .. 2;
 is_deeply([ metadata() ], \@many, 'metadata that is older than the log stays');
 set_deletes('true');
-utime 1, 1, glob "$table/metadata/*";
+utime 1, 1, glob "$table/{metadata,_bifang}/*";
 garbage(3600) for 1 .. 2;
 is_deeply([ metadata() ], \@many, 'it may still be read where it is to go');
 garbage() for 1 .. 2;

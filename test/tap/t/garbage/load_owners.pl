@@ -69,7 +69,7 @@ $node->safe_psql('restored', 'DELETE FROM t WHERE i = 1');
 for my $change (
 	q{SELECT bifang.flush('t')}, q{SELECT bifang.commit('t')}, q{SELECT bifang.optimize('t')}, q{SELECT bifang.expire('t', '0s', 1)}, q{VACUUM t},
 	map { "BEGIN; $_" } 'ALTER FOREIGN TABLE t ALTER i TYPE text', 'ALTER FOREIGN TABLE t ADD more int', q{SELECT bifang.set_primary_key('t', 'i')},
-	q{SELECT bifang.set_property('t', 'a', 'b')}, q{SELECT bifang.set_partitioning('t', 'w')}, q{ALTER FOREIGN TABLE t OPTIONS (ADD logical_files 'branch')})
+	q{SELECT bifang.set_property('t', 'a', 'b')}, q{SELECT bifang.set_partitioning('t', 'w')})
 {
 	unlike(($node->psql('restored', $change))[2], qr/ERROR|WARNING/x, "$change works in the copy");
 }

@@ -17,8 +17,5 @@ my $snapshots = q{SELECT array_agg(snapshot_id) FROM bifang.snapshots('t')};
 my $before = sql($snapshots);
 is(sql("SELECT count(*) FROM p; $flushes SELECT sum(i) FROM t") =~ s/.*\n//srx, 12, 'lean metadata is read');
 is(sql("SELECT ($snapshots) @> '$before'"), 't', 'and a commit on top of it loses no snapshot');
-sql(q{SELECT count(*) FROM p; ALTER TABLE t SET (logical_files = 'branch'); INSERT INTO t (i) VALUES (4); SELECT bifang.commit('t')});
-is(sql(q{SELECT count(*) FROM p; ALTER TABLE t SET (logical_files = 'private'); SELECT sum(i) FROM t}) =~ s/.*\n//srx, 16, 'its branch can become private');
-is(sql("SELECT ($snapshots) @> '$before'"), 't', 'which loses no snapshot either');
 is(sql(q{SELECT * FROM bifang.check('t')}), q{}, 'check agrees');
 done_testing();

@@ -53,7 +53,6 @@ for my $n (1 .. 60)
 
 	$step =~ s/NUMBER/$number/gx;
 	$script .= "$step; CALL take();\n";
-	$script .= "ALTER TABLE e OPTIONS (ADD logical_files 'private');\n" if $n == 40;
 }
 sql($script);
 is(sql('SELECT count(*) FILTER (WHERE snapshot_id IS NULL) > 0, count(*) FILTER (WHERE log_rows > 0 AND changed_files > 0) > 0 FROM points'),

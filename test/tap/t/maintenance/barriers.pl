@@ -15,7 +15,7 @@ sub sql { my ($sql) = @_; return $clock->sql($sql); }
 
 sql(q{SET client_min_messages = warning; DROP FOREIGN TABLE t, p;
 	CREATE FOREIGN TABLE keyed (id int, v int) SERVER lake
-		OPTIONS (thin_age '100', primary_key 'id', on_conflict 'update', logical_files 'private', partition_by 'bucket(2, id)');
+		OPTIONS (thin_age '100', primary_key 'id', on_conflict 'update', partition_by 'bucket(2, id)');
 	CREATE FOREIGN TABLE third (id int, v int) SERVER lake OPTIONS (thin_age '100');
 	SELECT bifang.set_property('third', 'format-version', '3')});
 $clock->start_worker;

@@ -18,10 +18,10 @@ sub operations { my ($table) = @_; return join q{ }, map { $_->{summary}{operati
 sub flush { my ($table) = @_; return sql("SELECT snapshot_id FROM bifang.flush('$table')"); }
 
 sql(q{DROP FOREIGN TABLE t, p;
-	CREATE FOREIGN TABLE short (id int, v int, change text OPTIONS (meta 'change')) SERVER lake OPTIONS (logical_files 'private', primary_key 'id');
-	CREATE FOREIGN TABLE streamed (id int, v int) SERVER lake OPTIONS (logical_files 'private', thin_age '3600');
-	CREATE FOREIGN TABLE older (id int, v int) SERVER lake OPTIONS (logical_files 'private');
-	CREATE FOREIGN TABLE busy (id int) SERVER lake OPTIONS (logical_files 'private');
+	CREATE FOREIGN TABLE short (id int, v int, change text OPTIONS (meta 'change')) SERVER lake OPTIONS (primary_key 'id');
+	CREATE FOREIGN TABLE streamed (id int, v int) SERVER lake OPTIONS (thin_age '3600');
+	CREATE FOREIGN TABLE older (id int, v int) SERVER lake;
+	CREATE FOREIGN TABLE busy (id int) SERVER lake;
 	SELECT bifang.set_property('older', 'history.flushes', NULL), bifang.set_property('short', 'format-version', '3')});
 
 my ($position, $before);

@@ -22,7 +22,7 @@ sql(q{SET client_min_messages = warning;
 	DROP FOREIGN TABLE t, p;
 	CREATE FOREIGN TABLE thin (k int, v int, change text OPTIONS (meta 'change')) SERVER lake;
 	CREATE FOREIGN TABLE full_history (k int, v int, change text OPTIONS (meta 'change')) SERVER lake OPTIONS (thin_age '100000000');
-	CREATE FOREIGN TABLE appends (k int, v int) SERVER lake OPTIONS (logical_files 'private');
+	CREATE FOREIGN TABLE appends (k int, v int) SERVER lake;
 	CREATE TABLE heap (k int, v int);
 	CREATE TABLE log (id serial, k int, v int, sign int);
 	CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN

@@ -132,7 +132,7 @@ sub steps_of
 		}
 		else
 		{
-			die "line $line hides a statement from the reader\n" if $hidden ne 'empty database' && !$ENV{MANUAL};
+			die "line $line hides a statement from the reader\n" if $hidden ne 'empty database';
 			push @steps, $hidden eq 'empty database' ? { empty => 1 } : { line => $line, sql => $hidden };
 		}
 	}
@@ -160,19 +160,6 @@ sub squeezed
 	my ($line) = @_;
 
 	return $line =~ s/\s+//gr =~ s/-+/-/gr;
-}
-
-# The manuals of releases show only some lines of a result.
-sub shows_lines
-{
-	my ($printed, $expected) = @_;
-	my @wanted = map { squeezed($_) } split /\n/, $expected;
-
-	for my $line (split /\n/, $printed)
-	{
-		shift @wanted if @wanted && squeezed($line) eq $wanted[0];
-	}
-	return !@wanted;
 }
 
 # Three dots stand for a value that differs from run to run. They never stand for the end of a line.
@@ -208,7 +195,7 @@ sub run_steps
 		unlike($printed, $trouble, "$name runs") if ($step->{output} // '') !~ $trouble;
 		note("$name prints:\n$printed") if !$step->{output} && $printed =~ /\S/;
 		next if !$step->{output} || $name eq ($ENV{OUTDATED_OUTPUT} // q{});
-		ok(($ENV{MANUAL} ? \&shows_lines : \&shows_all)->($printed, $step->{output}), "$name prints what the page shows") or diag $printed;
+		ok(shows_all($printed, $step->{output}), "$name prints what the page shows") or diag $printed;
 	}
 	return;
 }
@@ -270,24 +257,6 @@ sub is_wanted
 	my ($page) = @_;
 
 	return !$ENV{PAGES} || grep { $_ eq basename($page) } split ' ', $ENV{PAGES};
-}
-
-# Each page of the manuals of 0.3 and 0.4 begins with a new database and one table.
-if ($ENV{PAGES_APART})
-{
-	for my $page ('README.md', map { s{\A\Q$manual\E/}{}rx } grep { !/services[.]md/x } glob "$manual/docs/{,reference/}*.md")
-	{
-		next if slurp_file("$manual/$page") !~ /```sql/x;
-		reset_cluster();
-		run_page($page, { line => 0, sql => <<~'SQL' });
-			CREATE EXTENSION bifang_fdw;
-			CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw OPTIONS (managed 'true');
-			CREATE FOREIGN TABLE events (ts timestamptz, user_id bigint, kind text, amount numeric(12,2)) SERVER lake;
-			INSERT INTO events SELECT now(), i, 'click', i / 100.0 FROM generate_series(1, 1000) i;
-			SQL
-	}
-	done_testing();
-	exit;
 }
 
 # In the order of README's list, which test/lint/manual.pl keeps complete.

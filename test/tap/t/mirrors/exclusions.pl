@@ -133,16 +133,6 @@ sub later_call
 	return app('DROP TABLE ' . app(q{SELECT string_agg(relname, ', ') FROM pg_class WHERE relnamespace = 'shop'::regnamespace AND relkind IN ('r', 'p')}));
 }
 
-sub before_update
-{
-	sql(q{SELECT bifang.drop_mirror_schema('copy'); SELECT bifang.drop_mirror_schema('eager'); DROP SCHEMA copy, eager CASCADE; DROP EXTENSION bifang_fdw CASCADE});
-	sql(qq{CREATE EXTENSION bifang_fdw VERSION '0.4'; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse '@{[ $source->basedir ]}/old')});
-	tables('f_users');
-	call(q{exclude => '{f_users.pw}'});
-	app('ALTER TABLE f_users RENAME TO f_people');
-	return is(followed('f_'), 'f_people(id)', 'before the update of the extension, a column stays out if its table is renamed');
-}
-
 sub migration
 {
 	my $table = pick(split /\n/x, app(q{SELECT relname FROM pg_class WHERE relnamespace = 'shop'::regnamespace AND relkind = 'r' ORDER BY 1}));
@@ -210,7 +200,7 @@ for my $each (qw(local remote))
 	($here, $there) = map { open_session($_) } $lake, $source;
 	sql('SET client_min_messages = error');
 	app('SET client_min_messages = error; SET ROLE app; SET search_path = shop');
-	$_->() for \&first_call, \&detached, \&attached, \&brought_along, \&moved, \&replaced, \&later_call, \&ended, $kind eq 'local' ? (\&at_random, \&before_update) : ();
+	$_->() for \&first_call, \&detached, \&attached, \&brought_along, \&moved, \&replaced, \&later_call, \&ended, $kind eq 'local' ? \&at_random : ();
 	$_->quit for $here, $there;
 	$lake->stop;
 }

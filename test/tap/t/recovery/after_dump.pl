@@ -95,11 +95,6 @@ like(said('app', dump_of(qw(--clean -t t --include-foreign-data=lake app)) . $co
 like(said('app', dump_of(qw(--clean -t t app)) . "INSERT INTO public.t VALUES (3); RESET ALL; INSERT INTO t VALUES (3); $count"), qr/^3\n.*RESET[ ]ALL/msx,
 	'an INSERT that may be the dump\'s is refused');
 
-# ---- before the extension is updated
-
-sql(fresh('old'), q{CREATE EXTENSION bifang_fdw VERSION '0.5'; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw});
-like(said('old', dump_of(qw(--clean --if-exists -t t --include-foreign-data=lake), fresh('app', 'bifang')) x 2 . $count), qr/\A\s*2\n(?!.*ERROR)/sx, 'a table is restored into release 0.5');
-
 # ---- the worker comes between the catalog and the rows
 
 sql(fresh('app', 'bifang'), q{ALTER FOREIGN TABLE t OPTIONS (ADD retention '1 day', ADD retention_column 'ts'); SELECT bifang.flush('t')});

@@ -78,7 +78,7 @@ for my $version (2, 3)
 {
 	my $t = "updated_$version";
 
-	create($t, q{primary_key 'id'} . ($version == 2 ? q{, logical_files 'branch'} : q{}), $version);
+	create($t, q{primary_key 'id'}, $version);
 	@files = files_of($t, "UPDATE $t SET v = 7 WHERE id <= 10", 'other');
 	flushed($t, "DELETE FROM $t WHERE id = 100; UPDATE $t SET v = 1 WHERE id = 5");
 	unlink @files;

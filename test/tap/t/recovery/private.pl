@@ -10,7 +10,7 @@ my $node = new_lake('private');
 sub sql { my ($query) = @_; return $node->safe_psql('postgres', $query); }
 
 my $state = q{SELECT string_agg(i::text, ' ' ORDER BY i), (SELECT sum(rows) FROM bifang.files('hidden') WHERE format = 'log') FROM hidden};
-sql(q{CREATE FOREIGN TABLE hidden (i int) SERVER lake OPTIONS (logical_files 'private', log_storage 'files');
+sql(q{CREATE FOREIGN TABLE hidden (i int) SERVER lake OPTIONS (log_storage 'files');
 	INSERT INTO hidden VALUES (1), (2); SELECT bifang.commit('hidden'), bifang.optimize('hidden');
 	INSERT INTO hidden VALUES (3), (4); DELETE FROM hidden WHERE i IN (1, 3); SELECT bifang.commit('hidden');
 	INSERT INTO hidden VALUES (5)});

@@ -95,16 +95,6 @@ sql(slurp_file("$dir/dump.sql"), 'restored');
 serve($node->connstr('restored'));
 $standby->stop;
 is_deeply(request(reader => GET => $view)->{json}, $loaded, 'a restore has the view');
-
-# Release 0.5
-sql(q{CREATE EXTENSION bifang_fdw VERSION '0.5'; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw; GRANT USAGE ON FOREIGN SERVER lake TO engine;
-	CREATE FOREIGN TABLE t (id int) SERVER lake; GRANT SELECT ON t TO reader}, 'old');
-serve($node->connstr('old'));
-is(ask(reader => GET => 'namespaces/public/views/t'), $missing, 'an older extension has no view');
-is(ask(reader => GET => 'namespaces/public/views'), 200, 'and lists none');
-like(request(engine => POST => 'namespaces/public/views', definition('v'))->{body}, qr/ALTER\ EXTENSION/x, 'it says how to get views');
-sql('ALTER EXTENSION bifang_fdw UPDATE', 'old');
-is(ask(engine => POST => 'namespaces/public/views', definition('v')), 200, 'and stores them after the update');
 $rest->stop;
 
 # Dropped servers

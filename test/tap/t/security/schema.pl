@@ -89,15 +89,4 @@ in('ALTER DEFAULT PRIVILEGES GRANT ALL ON SCHEMAS TO "some one"; ALTER DEFAULT P
 like(out('CREATE EXTENSION bifang_fdw'), qr/^psql:<stdin>:1: WARNING:  "some one" may no longer create in schema "bifang"$/, 'default privileges are no hindrance');
 is(in(q{SELECT has_schema_privilege('some one', 'bifang', 'CREATE'), has_schema_privilege('some one', 'bifang', 'USAGE'), has_table_privilege('nobody', 'bifang.ledger', 'SELECT')}), 'f|t|f', 'and end where it must');
 
-# An extension that is 0.1 in a schema of somebody else.
-fresh('older');
-in(q{SET ROLE nobody; CREATE SCHEMA bifang; RESET ROLE; CREATE EXTENSION bifang_fdw VERSION '0.1'});
-like(out('ALTER EXTENSION bifang_fdw UPDATE'), qr/ERROR:  schema "bifang" belongs to role "nobody"/, 'is not updated');
-in('ALTER SCHEMA bifang OWNER TO CURRENT_USER; ' . $better);
-in(q{CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw; INSERT INTO bifang.iceberg_tables (catalog_name, table_namespace, table_name) VALUES ('lake', 'a', 'b')});
-like(out('ALTER EXTENSION bifang_fdw UPDATE'), qr/^$/, 'until it is a superuser\'s');
-is(in('SELECT is_called FROM bifang.called') . in($members), 'f0', 'the update calls nothing of others');
-is(in('SELECT catalog_name, server_name FROM bifang.catalog'), 'lake|lake', 'and does what it should');
-is(in("SELECT extversion FROM pg_extension WHERE extname = 'bifang_fdw'"), '0.7', 'the newest version');
-
 done_testing();

@@ -31,11 +31,6 @@ $node->safe_psql('restored', (PostgreSQL::Test::Utils::run_command([ 'pg_dump', 
 cmp_ok($node->safe_psql('restored', $ask), '>', 0, 'a restored table is listed, and does not seem empty');
 sql('DROP DATABASE restored');
 
-sql('CREATE DATABASE older');
-is($node->safe_psql('older', qq{
-	CREATE EXTENSION bifang_fdw VERSION '0.5'; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw; CREATE TABLE sized USING bifang AS SELECT 1 AS i;
-	PREPARE ask AS $ask; EXECUTE ask; ALTER EXTENSION bifang_fdw UPDATE; EXECUTE ask}), 8192, 'a cached plan follows the update from 0.5');
-
 sql('DELETE FROM bifang.recorded_size');
 $node->append_conf('postgresql.conf', 'bifang.worker = on');
 $node->restart;

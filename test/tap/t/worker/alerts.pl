@@ -99,14 +99,15 @@ becomes($all_is_well, '... until it ends');
 # ---- the update of the extension ----
 
 $node->safe_psql('postgres', 'CREATE DATABASE old');
-$node->safe_psql('old', q{CREATE EXTENSION bifang_fdw VERSION '0.4'; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw;
+$node->safe_psql('old', q{CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw;
 	CREATE FOREIGN TABLE t (i int) SERVER lake});
 stop_worker();
 $node->safe_psql('old', q{INSERT INTO t VALUES (1); DELETE FROM bifang.work;
 	INSERT INTO bifang.work SELECT table_id, 'flush', now(), NULL, 20, now() + '1h', 'refused' FROM bifang.tables});
 worker('on');
 $node->poll_query_until('postgres', q{SELECT sum(failing_tables) = 1 FROM bifang.activity WHERE database = 'old'}) or die 'no pause';
-$node->safe_psql('old', 'ALTER EXTENSION bifang_fdw UPDATE');
+$node->safe_psql('old', q{CREATE FUNCTION end_update(text) RETURNS void LANGUAGE C STRICT AS 'bifang_fdw', 'bifang_end_update';
+	SELECT end_update(extversion) FROM pg_extension WHERE extname = 'bifang_fdw'});
 ok($node->poll_query_until('old', 'SELECT unpublished_rows = 0 AND alert IS NULL FROM bifang.lag'), 'the update ends the pauses of failed jobs');
 
 # ---- the history ----

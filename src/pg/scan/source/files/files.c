@@ -44,7 +44,7 @@ join_files(BifangWorklist *w, const BifangOptions *o)
 static List *
 pinned_tree(const BifangWorklist *w, const BifangOptions *o)
 {
-	const char *what = psprintf("tree %d %d", (int) o->compatibility, (int) o->raw_files);
+	const char *what = psprintf("tree %d", (int) o->raw_files);
 	List *files = bifang_pinned_files(w->store, o->location, what, w->snap);
 	BifangListing *listing = bifang_listing(w->store);
 

@@ -97,7 +97,7 @@ set_type(BfField *f, const BifangOptions *o, Form_pg_attribute att)
 	const Oid base = getBaseType(att->atttypid);
 	const char *name = f->name;
 
-	if (!bifang_values_try_type(f, o, att) ||
+	if (!bifang_values_try_type(f, att) ||
 		(!bifang_format_takes(o->format, BF_OPTIONS_MEMBERS) &&
 		 (f->n_children > 0 || f->type.kind == BF_KIND_JSON ||
 		  (f->type.kind == BF_KIND_STRING && f->doc == NULL && base != TEXTOID &&

@@ -190,8 +190,6 @@ bifang_files_import(BifangImport *im)
 		import_whole(im, listing, im->own_table);
 	else if (im->options.as_table != NULL)
 		import_whole(im, listing, bifang_import_name(bifang_to_utf8(im->options.as_table)));
-	else if (im->options.compatibility == BF_RULES_0_2)
-		(void) import_files(im, listing, bifang_files_of(listing, &im->options));
 	else
 		import_entries(im, listing);
 }

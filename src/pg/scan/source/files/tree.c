@@ -18,16 +18,10 @@ is_directory(void *listing, const char *path)
 static void
 report_table(const BifangOptions *o, const BfTableMarkers *table, int elevel)
 {
-	/* Release 0.2 read such files, which is right for a table that was only appended to. */
-	const bool reads_anyway = o->compatibility == BF_RULES_0_2;
-
-	ereport(reads_anyway ? WARNING : elevel,
+	ereport(elevel,
 			(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-			 reads_anyway
-				 ? errmsg("the files of %s table \"%s\" may have deleted and outdated rows",
-						  table->format, bifang_shown(table->dir))
-				 : errmsg("cannot read %s table \"%s\" as plain %s files", table->format,
-						  bifang_shown(table->dir), o->format->file_format->name),
+			 errmsg("cannot read %s table \"%s\" as plain %s files", table->format,
+					bifang_shown(table->dir), o->format->file_format->name),
 			 table->log != NULL
 				 ? errdetail("Directory \"%s\" records which files belong to the table. The "
 							 "other files hold deleted and outdated rows.",
@@ -65,9 +59,7 @@ List *
 bifang_files_of(BifangListing *listing, const BifangOptions *o)
 {
 	const BfFileFormat *type = o->format->file_format;
-	List *paths = o->compatibility == BF_RULES_0_2
-					  ? bifang_expand_location(listing, o->location, type->extensions[0], ERROR)
-					  : bifang_expand_tree(listing, type, o->location, ERROR);
+	List *paths = bifang_expand_tree(listing, type, o->location, ERROR);
 
 	(void) bifang_files_check_plain(listing, o, paths, ERROR);
 	return paths;

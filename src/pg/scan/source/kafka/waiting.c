@@ -189,8 +189,7 @@ bifang_feed_waiting(const BifangOptions *o, const BifangWorklist *w)
 	Size bytes;
 
 	/* A dump has the offsets, so its rows must end there. */
-	if (!bifang_feed_mark(o, w->snap, &mark) ||
-		(bifang_is_dumping() && bifang_feed_states_are_kept()) ||
+	if (!bifang_feed_mark(o, w->snap, &mark) || bifang_is_dumping() ||
 		bifang_waiting_records_are_excluded(o->relid, w->snap))
 		return nothing;
 	pin = bifang_pin_get(w->snap, key, &bytes);

@@ -68,7 +68,7 @@ import_primary_key(BifangImport *im, const BfSchema *schema)
 	const BfIceIdentifier is = bf_ice_identifier(im->lake);
 	const char *columns = bifang_key_text(&is, schema);
 
-	if (columns != NULL && im->options.compatibility != BF_RULES_0_2)
+	if (columns != NULL)
 		bifang_import_option(im, "primary_key", columns);
 }
 
