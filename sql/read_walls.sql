@@ -41,8 +41,8 @@ DELETE FROM bifang.iceberg_tables WHERE catalog_name = 'walls' AND table_name LI
 DELETE FROM bifang.iceberg_tables WHERE catalog_name = 'walls' AND table_name = 'orders';
 DROP FOREIGN TABLE bad1;
 
--- What a caller sets says what a table is read at, in functions of others too, unless the table or
--- the server has time_travel 'off'.
+-- Only the owner's settings move a table, in functions of others too, and not if the table or the
+-- server has time_travel 'off'.
 SELECT snapshot_id AS first FROM bifang.snapshots('t') WHERE parent_id IS NULL \gset
 CREATE ROLE walls_caller;
 GRANT USAGE ON SCHEMA walls TO walls_caller;
@@ -52,17 +52,10 @@ SELECT rows_of_t();
 SET bifang.as_of_snapshot = :first;
 SELECT rows_of_t();
 RESET ROLE;
+SELECT rows_of_t();
 ALTER FOREIGN TABLE t OPTIONS (ADD time_travel 'off');
-SET ROLE walls_caller;
 SELECT rows_of_t();
 RESET bifang.as_of_snapshot;
-SET bifang.ref = 'nowhere';
-SELECT rows_of_t();
-SET bifang.as_of_timestamp = '2000-01-01';
-SELECT rows_of_t();
-RESET bifang.ref;
-RESET bifang.as_of_timestamp;
-RESET ROLE;
 -- Its own options count, and so does what a function sets for itself.
 ALTER FOREIGN TABLE t OPTIONS (ADD as_of_snapshot :'first');
 SELECT rows_of_t();

@@ -22,23 +22,15 @@ SELECT add_and_commit(6);
 -- Main's empty snapshot, and one for each commit. None is five days old.
 SELECT count(*) FROM bifang.snapshots('t');
 SELECT * FROM bifang.expire('t');
-SELECT min(snapshot_id) FILTER (WHERE n = 3) AS old, min(snapshot_id) FILTER (WHERE n = 6) AS young,
-	min(committed_at) FILTER (WHERE n = 3) AS old_time, min(committed_at) FILTER (WHERE n = 7) AS young_time
+SELECT min(snapshot_id) FILTER (WHERE n = 3) AS old, min(snapshot_id) FILTER (WHERE n = 6) AS young
 FROM (SELECT *, row_number() OVER (ORDER BY committed_at, snapshot_id <> -1, parent_id IS NOT NULL) n FROM bifang.snapshots('t')) s \gset
-SET client_min_messages = warning;
-SET bifang.as_of_timestamp = :'old_time';
+SET bifang.as_of_snapshot = :'old';
 SELECT count(*) > 0 AS then FROM t;
-RESET bifang.as_of_timestamp;
+RESET bifang.as_of_snapshot;
 SELECT * FROM bifang.expire('t', interval '0', 3);
 SELECT count(*) FROM bifang.snapshots('t');
 SELECT differences();
-SET bifang.as_of_timestamp = :'old_time';
 \set VERBOSITY sqlstate
-SELECT count(*) FROM t;
-SET bifang.as_of_timestamp = :'young_time';
-SELECT count(*) FROM t;
-RESET bifang.as_of_timestamp;
-RESET client_min_messages;
 SET bifang.as_of_snapshot = :'old';
 SELECT count(*) FROM t;
 RESET bifang.as_of_snapshot;

@@ -52,7 +52,7 @@ CALL step(6, 'INSERT INTO %s VALUES (6, 1)');
 CALL step(7, 'INSERT INTO %s VALUES (7, 3)');
 CALL step(8, 'INSERT INTO %s VALUES (8, 3)');
 SELECT seen('hidden');
-SELECT step, min(ids), count(DISTINCT ids), bool_and(ids(t, 'as_of_snapshot', snapshot::text) = ids), bool_and(ids(t, 'as_of_timestamp', moment::text) = ids),
+SELECT step, min(ids), count(DISTINCT ids), bool_and(ids(t, 'as_of_snapshot', snapshot::text) = ids),
 	count(DISTINCT coalesce(ids(t, 'changes_since', position), '')), min(ids(t, 'changes_since', position)) FROM points GROUP BY step ORDER BY step;
 SELECT ids('hidden', 'ref', 'bifang'), ids('hidden', 'ref', 'main'), (SELECT count(*) FROM bifang.files('hidden') WHERE format = 'log');
 SELECT count(*) FROM bifang.check('hidden');

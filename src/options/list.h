@@ -285,15 +285,15 @@
 	  "What INSERT and COPY do when a lag limit is exceeded: warn, wait for the lake, or "         \
 	  "fail.")
 
-/* Where in the table's history: at most one of the first four; without them, settings say if they
- * may. */
+/* Where in the table's history: at most one of the first four; without them, the settings
+ * say. */
 #define BF_HISTORY_OPTIONS(X) \
 	X(as_of_snapshot, "as_of_snapshot", INT8, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, LAKES, \
 	  "Id of the snapshot to read. Makes the table read-only.")                                    \
 	X(as_of_timestamp, "as_of_timestamp", TIME, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, LAKES, \
-	  "Time as of which the table is read. Makes the table read-only.")                            \
+	  "A past time as of which the table is read. It is stored in UTC. Makes the table read-only.") \
 	X(ref, "ref", TEXT, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, LAKES, \
 	  "Branch or tag to read. Makes the table read-only.")                                         \
@@ -302,8 +302,8 @@
 	  "A result of bifang.position(). Only later changes are read. Makes the table read-only.")    \
 	X(time_travel, "time_travel", BOOL, ON_SERVER | ON_TABLE, \
 	  VALUE("true"), ANYONE, LAKES, \
-	  "Whether the settings bifang.as_of_snapshot, bifang.as_of_timestamp, bifang.ref and "        \
-	  "bifang.changes_since apply to the table.")
+	  "Whether deleted rows can be read: by the settings of time travel, consumers, read points "  \
+	  "and other engines.")
 
 /* What becomes of what was recorded: paths, values, bytes. */
 #define BF_VALUE_OPTIONS(X) \

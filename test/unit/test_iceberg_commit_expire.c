@@ -206,7 +206,7 @@ at(const BfIceTable *t, int64_t age, BfIcePoint *point)
 	return bf_ice_at_resolve(t, &when, point, &test_err);
 }
 
-/* A time of which only a part is left is an error, never what main or the branch had before. */
+/* A time whose snapshot has expired is an error, never what main had before. */
 TEST(iceberg_expire_time_travel)
 {
 	BfIceTable *t = made(history, 5, "{" BOTH "}", WHOLE_LOG, "{}");
@@ -214,13 +214,12 @@ TEST(iceberg_expire_time_travel)
 	BfIcePoint p;
 
 	REQUIRE_OK(at(t, 400, &p));
-	EXPECT(p.main->id == 5 && p.bifang->id == 7);
+	EXPECT(p.main->id == 5 && p.bifang == NULL);
 	t = expired(t, 450, 1, INT64_MAX, &gone);
 	REQUIRE(t != NULL);
 	EXPECT_STR(listed(t, "snapshots"), "5 7 8");
 	REQUIRE_OK(at(t, 400, &p));
-	EXPECT(p.main->id == 5 && p.bifang->id == 7);
-	EXPECT_FAIL(at(t, 480, &p), BF_ERR_NOTFOUND, -1); /* of bifang 6 is gone */
+	EXPECT(p.main->id == 5 && p.bifang == NULL);
 	EXPECT_FAIL(at(t, 550, &p), BF_ERR_NOTFOUND, -1);
 	/* Main's log begins later than the branch's newest: there is no time at which main is nothing.
 	 */
@@ -235,7 +234,7 @@ TEST(iceberg_expire_time_travel)
 	EXPECT_STR(listed(t, "snapshots"), "2 3 4");
 	EXPECT_FAIL(at(t, 150, &p), BF_ERR_NOTFOUND, -1);
 	REQUIRE_OK(at(t, 50, &p));
-	EXPECT(p.main->id == 2 && p.bifang->id == 4);
+	EXPECT(p.main->id == 2 && p.bifang == NULL);
 	/* So after a rollback to the first snapshot. */
 	static const char *const back[] = {"1 0 900", "2 1 800", "3 1 700 bifang", NULL};
 	t = made(back, 1,

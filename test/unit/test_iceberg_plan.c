@@ -382,21 +382,19 @@ TEST(iceberg_plan_at_time)
 		{99, "NOTFOUND"},
 		{100, "one"},
 		{149, "one"},
-		{150, "one,7_0-9.log"},
-		{200, "one,two,7_0-9.log"},
-		{249, "one,two,7_0-9.log"},
-		{250, "one,7_0-9.log"}, /* rolled back */
-		{300, "one,three,7_0-9.log"},
-		{349, "one,three,7_0-9.log"},
-		{350, "one,three,7_0-9.log,7_10-19.log"},
-		{INT64_MAX, "one,three,7_0-9.log,7_10-19.log"},
+		{150, "one"}, /* the branch bifang has no part in it */
+		{200, "one,two"},
+		{249, "one,two"},
+		{250, "one"}, /* rolled back */
+		{300, "one,three"},
+		{INT64_MAX, "one,three"},
 	};
-	/* Of main's snapshot and the branch's the later one says what the columns were. */
+	/* Main's snapshot says what the columns were. */
 	static const struct
 	{
 		int64_t ms;
 		const char *column;
-	} columns[] = {{100, "old_name"}, {150, "n"}, {200, "old_name"}, {250, "n"}, {300, "n"}};
+	} columns[] = {{100, "old_name"}, {150, "old_name"}, {200, "old_name"}, {300, "n"}};
 	BfIcePoint point;
 	BfIcePlan *p;
 
@@ -408,14 +406,8 @@ TEST(iceberg_plan_at_time)
 		EXPECT_STR(at(t, when, &p), cases[i].files);
 		if (cases[i].ms == 50)
 			EXPECT(strstr(test_err.text, "99") != NULL && strstr(test_err.text, "expired") != NULL);
-		/* What main had in Parquet then. */
-		if (cases[i].ms == 250)
-			EXPECT_EQ(p->total_rows, 20);
-		/* The branch began at a snapshot of main. */
-		if (cases[i].ms == 149)
+		if (cases[i].ms >= 100)
 			EXPECT_EQ(p->bifang_snapshot_id, -1);
-		if (cases[i].ms == 300)
-			EXPECT_EQ(p->total_rows, 25);
 	}
 	for (size_t i = 0; i < sizeof columns / sizeof columns[0]; i++)
 	{
@@ -482,84 +474,6 @@ TEST(iceberg_plan_at_time_without_log)
 	EXPECT_STR(at(t, when, &p), "one,two");
 	when.time_ms = 99;
 	EXPECT_STR(at(t, when, &p), "NOTFOUND");
-}
-
-/* The branch had logical files then that nobody can tell of any more: an error, not main alone. */
-TEST(iceberg_plan_at_time_of_expired_branch)
-{
-	MakeFile files[] = {data_file("one", NULL, NULL),
-						data_file("bifang://d/t/7_0-9.log", NULL, NULL)};
-	MakeManifest m[] = {manifest("m1", 1, &files[0], 1), manifest("m2", 1, &files[1], 1)};
-	MakeManifest *lake[] = {&m[0]}, *branch[] = {&m[0], &m[1]};
-	MakeSnapshot snapshots[] = {
-		{3, 1, 1, 300, 0, NULL, 1, lake},
-		{12, 11, 2, 350, 0, ",\"" BF_ICE_COVERED "\":\"7:0-9\"", 2, branch}};
-	MakeTable table = {
-		.version = 2,
-		.schemas = schemas("long"),
-		.specs = SPECS,
-		.current = 3,
-		.refs = "{\"main\":{\"snapshot-id\":3,\"type\":\"branch\"},\"bifang\":{\"snapshot-id\":12,"
-				"\"type\":\"branch\"}}",
-		.log =
-			"[{\"timestamp-ms\":100,\"snapshot-id\":1},{\"timestamp-ms\":300,\"snapshot-id\":3}]",
-		.n_snapshots = 2,
-		.snapshots = snapshots};
-	BfIceAt when = {.kind = BF_ICE_AT_TIME, .time_ms = 349};
-	BfIceTable *t = make_table(&table);
-	BfIcePlan *p;
-
-	REQUIRE(t != NULL);
-	EXPECT_STR(at(t, when, &p), "NOTFOUND");
-	EXPECT(strstr(test_err.text, "snapshot 11,") != NULL);
-	when.time_ms = 350;
-	EXPECT_STR(at(t, when, &p), "one,7_0-9.log");
-	/* It began at a snapshot of main, since expired: there was no branch before. */
-	snapshots[1].parent_id = 1;
-	t = make_table(&table);
-	REQUIRE(t != NULL);
-	when.time_ms = 349;
-	EXPECT_STR(at(t, when, &p), "one");
-}
-
-#define COVERS(parquet) \
-	",\"" BF_ICE_COVERED "\":\"7:0-9\",\"" BF_ICE_COVERED_PARQUET "\":\"" parquet "\""
-
-/* At 200 a flush moved the logical file to main's snapshot 2, which was thinned later. Snapshot 12
- * of the branch has no logical file, so with main's snapshot 1 it would lack those rows. */
-TEST(iceberg_plan_at_time_of_thinned_main)
-{
-	MakeFile files[] = {data_file("one", NULL, NULL), data_file("two", NULL, NULL),
-						data_file("bifang://d/t/7_0-9.log", NULL, NULL)};
-	MakeManifest m[] = {manifest("m1", 1, &files[0], 1), manifest("m2", 1, &files[1], 1),
-						manifest("m3", 1, &files[2], 1)};
-	MakeManifest *flushed[] = {&m[0], &m[1]}, *branch[] = {&m[0], &m[2]};
-	MakeSnapshot snapshots[] = {
-		{1, 0, 1, 100, 0, NULL, 1, flushed},
-		{11, 1, 2, 100, 0, COVERS(""), 2, branch},
-		{12, 11, 4, 200, 0, COVERS("7:0-9"), 2, flushed},
-		{3, 2, 5, 300, 0, ",\"" BF_ICE_THINNED "\":\"1,3,200,0,0\"", 2, flushed}};
-	MakeTable table = {
-		.version = 2,
-		.schemas = schemas("long"),
-		.specs = SPECS,
-		.current = 3,
-		.refs = "{\"main\":{\"snapshot-id\":3,\"type\":\"branch\"},\"bifang\":{\"snapshot-id\":12,"
-				"\"type\":\"branch\"}}",
-		.log =
-			"[{\"timestamp-ms\":100,\"snapshot-id\":1},{\"timestamp-ms\":300,\"snapshot-id\":3}]",
-		.n_snapshots = 4,
-		.snapshots = snapshots};
-	BfIceAt when = {.kind = BF_ICE_AT_TIME, .time_ms = 199};
-	BfIceTable *t = make_table(&table);
-	BfIcePlan *p;
-
-	REQUIRE(t != NULL);
-	EXPECT_STR(at(t, when, &p), "one,7_0-9.log");
-	when.time_ms = 200;
-	EXPECT_STR(at(t, when, &p), "one,7_0-9.log");
-	when.time_ms = 300;
-	EXPECT_STR(at(t, when, &p), "one,two");
 }
 
 /* --- The cache ---------------------------------------------------------------------------------

@@ -6,7 +6,6 @@
 #include <stdio.h>
 
 #include "base/ascii.h"
-#include "base/minmax.h"
 
 #define GAP_NUMBERS 5
 
@@ -186,11 +185,30 @@ bf_ice_since_thinned(const BfIceMetadata *m, const char *branch, int64_t snapsho
 	return since;
 }
 
-/* A snapshot of main that ends a flush counts from the flush's beginning. */
-int64_t
-bf_ice_point_ms(const BfIcePoint *at, int64_t asked_ms)
+/* bifang.commit() alone leaves the new rows on the branch bifang, in the next snapshot. */
+static bool
+left_rows_behind(const BfIceMetadata *m, const BfIceSnapshot *s)
 {
-	int64_t ms = at->bifang != NULL ? at->bifang->timestamp_ms : 0;
+	for (const BfIceSnapshot *next = m->snapshots.all; next < m->snapshots.all + m->snapshots.n;
+		 next++)
+		if (next->sequence_number == s->sequence_number + 1 && bf_ice_is_of_bifang(next))
+			return bf_ice_changes(next) > 0 && !bf_ice_adds_nothing(next);
+	return false;
+}
 
-	return at->main != NULL ? BF_MAX(ms, BF_MIN(at->main->timestamp_ms, asked_ms)) : ms;
+/* The log names only the second half of a flush. An expiry may have cut off the log's beginning. */
+bool
+bf_ice_is_half(const BfIceMetadata *m, const BfIceSnapshot *s)
+{
+	bool is_in_range = false;
+
+	if (bf_ice_changes(s) == 0 || bf_ice_is_of_bifang(s))
+		return false;
+	for (int32_t i = 0; i < m->snapshot_log.n; i++)
+	{
+		if (m->snapshot_log.ids[i] == s->id)
+			return left_rows_behind(m, s);
+		is_in_range |= m->snapshot_log.ms[i] <= s->timestamp_ms;
+	}
+	return is_in_range;
 }

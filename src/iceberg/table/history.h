@@ -90,7 +90,7 @@ extern BfIceSince bf_ice_since_thinned(const BfIceMetadata *m, const char *branc
 									   int64_t snapshot_id, int64_t sequence_number);
 /* -1 = there is no such branch. */
 extern int64_t bf_ice_head_id(const BfIceMetadata *m, const char *branch);
-/* The time of the state that a reader gets who has asked for that time. */
-extern int64_t bf_ice_point_ms(const BfIcePoint *at, int64_t asked_ms);
+/* True for a snapshot of main that has the deletes of a flush without the flush's new rows. */
+extern bool bf_ice_is_half(const BfIceMetadata *m, const BfIceSnapshot *s);
 
 #endif

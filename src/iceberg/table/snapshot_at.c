@@ -64,31 +64,18 @@ at_ref(const BfIceTable *t, const char *name, BfIcePoint *out, BfError *err)
 	BF_FAIL(err, BF_ERR_NOTFOUND, "the table has no branch or tag \"%.200s\"", name);
 }
 
-static bool
-was_main(const BfIceMetadata *m, int64_t id)
-{
-	for (int32_t i = 0; i < m->snapshot_log.n; i++)
-		if (m->snapshot_log.ids[i] == id)
-			return true;
-	return false;
-}
-
 /* The newest one not later than `ms`, of s and its ancestors; NULL = there was none then. Where the
- * ancestors that are left are all later, nobody knows what the branch had; but one that main named
- * is where the branch began, which the caller knows better. A thinned snapshot that was current
- * together with `main` (NULL = not known) added nothing to it. */
+ * ancestors that are left are all later, nobody knows what the branch had. */
 static BfStatus
-ancestor_at(const BfIceMetadata *m, const BfIceSnapshot *s, int64_t ms, const BfIceSnapshot *main,
-			const BfIceSnapshot **out, BfError *err)
+ancestor_at(const BfIceMetadata *m, const BfIceSnapshot *s, int64_t ms, const BfIceSnapshot **out,
+			BfError *err)
 {
 	for (int32_t steps = 0; s != NULL && s->timestamp_ms > ms; steps++)
 	{
-		BfIceGap gap = bf_ice_gap(s);
-		bool needed = steps < m->snapshots.n && (main == NULL || main->timestamp_ms < gap.first_ms);
-		int64_t parent = needed ? gap.ancestor_id : -1;
+		int64_t parent = steps < m->snapshots.n ? bf_ice_gap(s).ancestor_id : -1;
 
 		s = parent == -1 ? NULL : bf_ice_snapshot(m, parent);
-		if (s == NULL && parent != -1 && !was_main(m, parent))
+		if (s == NULL && parent != -1)
 			BF_FAIL(err, BF_ERR_NOTFOUND,
 					"snapshot %lld, perhaps current at that time, has expired", (long long) parent);
 	}
@@ -123,7 +110,7 @@ main_at(const BfIceMetadata *m, int64_t ms, const BfIceSnapshot **out, BfError *
 
 	*out = NULL;
 	if (m->snapshot_log.n == 0)
-		return ancestor_at(m, bf_ice_ref(m, BF_ICE_BRANCH_MAIN), ms, NULL, out, err);
+		return ancestor_at(m, bf_ice_ref(m, BF_ICE_BRANCH_MAIN), ms, out, err);
 	for (int32_t i = 0; i < m->snapshot_log.n; i++)
 		if (m->snapshot_log.ms[i] <= ms &&
 			(latest < 0 || m->snapshot_log.ms[i] >= m->snapshot_log.ms[latest]))
@@ -137,29 +124,15 @@ main_at(const BfIceMetadata *m, int64_t ms, const BfIceSnapshot **out, BfError *
 	return BF_OK;
 }
 
+/* A time means what other engines saw then, so the branch bifang has no part in it. */
 static BfStatus
 at_time(const BfIceTable *t, int64_t ms, BfIcePoint *out, BfError *err)
 {
-	const BfIceMetadata *m = t->metadata;
-	const BfIceSnapshot *later;
-
 	out->past = true;
-	BF_TRY(main_at(m, ms, &out->main, err));
-	BF_TRY(ancestor_at(m, bf_ice_ref(m, BF_ICE_BRANCH_BIFANG), ms, out->main, &out->bifang, err));
-	/* One that added nothing to a thinned snapshot of main says nothing about an older one. */
-	if (out->main != NULL && out->bifang != NULL && bf_ice_adds_nothing(out->bifang) &&
-		bf_ice_was_thinned(m, out->main, out->bifang->timestamp_ms))
-		BF_TRY(ancestor_at(m, out->bifang, out->main->timestamp_ms, out->main, &out->bifang, err));
-	/* The branch began at a snapshot of main, which is no news. */
-	if (out->bifang != NULL && !bf_ice_is_of_bifang(out->bifang))
-		out->bifang = NULL;
-	if (out->main == NULL && out->bifang == NULL)
+	BF_TRY(main_at(t->metadata, ms, &out->main, err));
+	if (out->main == NULL)
 		BF_FAIL(err, BF_ERR_NOTFOUND, "the table had no snapshot at that time");
-	later = out->main;
-	BF_ASSERT(out->bifang == NULL || out->bifang->timestamp_ms <= ms);
-	if (later == NULL || (out->bifang != NULL && out->bifang->timestamp_ms > later->timestamp_ms))
-		later = out->bifang;
-	return bf_ice_snapshot_schema(t, later->id, &out->schema, err);
+	return bf_ice_snapshot_schema(t, out->main->id, &out->schema, err);
 }
 
 BfStatus

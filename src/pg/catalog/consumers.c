@@ -13,6 +13,7 @@
 
 #include "pg/catalog/rows/mapper.h"
 #include "pg/catalog/show.h"
+#include "pg/catalog/travel.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
@@ -33,7 +34,7 @@ bifang_options_at_present(const BifangOptions *o)
 	*present = *o;
 	present->as_of_snapshot = present->as_of_timestamp = NULL;
 	present->ref = present->changes_since = NULL;
-	present->time_travel = false;
+	bifang_travel_ignore(present);
 	return present;
 }
 

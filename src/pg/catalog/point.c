@@ -18,11 +18,12 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/dropped.h"
-#include "pg/catalog/policies.h"
+#include "pg/catalog/neighbours.h"
 #include "pg/catalog/restoring.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/archive.h"
 #include "pg/catalog/tables/catalog_reads.h"
+#include "pg/catalog/travel.h"
 #include "pg/server/attempt.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
@@ -106,35 +107,22 @@ bifang_metadata_path(const BifangOptions *o, Snapshot snap)
 	return found;
 }
 
-static const char *
-set_or_null(const char *setting)
-{
-	return setting[0] == '\0' ? NULL : setting;
-}
-
 BfIceAt
 bifang_point_wanted(const BifangOptions *o)
 {
-	const char *snapshot = o->as_of_snapshot;
-	const char *timestamp = o->as_of_timestamp;
-	const char *ref = o->ref;
+	const BifangTravel travel = bifang_travel_of(o);
+	const char *snapshot = o->as_of_snapshot != NULL ? o->as_of_snapshot : travel.snapshot;
+	const char *timestamp = o->as_of_timestamp != NULL ? o->as_of_timestamp : travel.timestamp;
+	const char *ref = o->ref != NULL ? o->ref : travel.ref;
 	BfIceAt at = {.kind = BF_ICE_AT_CURRENT};
 
-	if (o->time_travel && snapshot == NULL && timestamp == NULL && ref == NULL &&
-		o->changes_since == NULL)
-	{
-		snapshot = set_or_null(bifang_as_of_snapshot);
-		timestamp = set_or_null(bifang_as_of_timestamp);
-		ref = set_or_null(bifang_ref);
-		if ((snapshot != NULL) + (timestamp != NULL) + (ref != NULL) > 1)
-			ereport(ERROR,
-					(errcode(ERRCODE_INVALID_PARAMETER_VALUE),
-					 errmsg("more than one of bifang.as_of_snapshot, bifang.as_of_timestamp and "
-							"bifang.ref is set"),
-					 errhint("RESET all but one of them.")));
-		if (snapshot != NULL || timestamp != NULL || ref != NULL)
-			bifang_check_policy_time_travel(o->relid);
-	}
+	if (bifang_travel_is_past(travel))
+		bifang_travel_check_allowed(o);
+	if ((travel.snapshot != NULL) + (travel.timestamp != NULL) + (travel.ref != NULL) > 1)
+		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+						errmsg("more than one of bifang.as_of_snapshot, bifang.as_of_timestamp and "
+							   "bifang.ref is set"),
+						errhint("RESET all but one of them.")));
 	if (ref != NULL)
 	{
 		at.kind = BF_ICE_AT_REF;
@@ -219,17 +207,20 @@ bifang_may_break_constraints(Oid relid, List *query)
 {
 	Relation rel = relation_open(relid, NoLock);
 	const TupleConstr *c = CreateTupleDescCopyConstr(RelationGetDescr(rel))->constr;
+	const bool has_constraint = c != NULL && (c->has_not_null || c->num_check > 0);
+	const bool has_bounds = rel->rd_rel->relispartition;
 	BifangOptions o;
 
 	relation_close(rel, NoLock);
-	if (c == NULL || (!c->has_not_null && c->num_check == 0))
+	if (!has_constraint && !(has_bounds && bifang_travel_is_on()))
 		return false;
 	bifang_options_get(relid, &o);
-	return ((o.bad_records == BF_BAD_NULL || o.out_of_range == BF_RANGE_NULL ||
+	return (has_constraint &&
+			(o.bad_records == BF_BAD_NULL || o.out_of_range == BF_RANGE_NULL ||
 			 o.invalid_text == BF_INVALID_TEXT_NULL) &&
 			nulls_may_break(c, query)) ||
 		   (o.format->lake && (bifang_point_wanted(&o).kind != BF_ICE_AT_CURRENT ||
-							   o.changes_since != NULL || bifang_changes_since[0] != '\0'));
+							   o.changes_since != NULL || bifang_travel_is_on()));
 }
 
 int64
@@ -245,7 +236,8 @@ bifang_point_table_id(const BifangOptions *o, const char *metadata_path, Snapsho
 
 /* The archived snapshot for a point that the metadata lacks; NULL if there is no better one. */
 static const BfIceArchived *
-find_archived(const BifangOptions *o, const BfIceAt *at, const BifangPoint *p, Snapshot snap)
+find_archived(const BifangOptions *o, const BfIceAt *at, const BifangPoint *p, bool is_thinned,
+			  Snapshot snap)
 {
 	const int64 table_id = bifang_point_table_id(o, p->metadata_path, snap);
 	const BfIceArchived *found;
@@ -255,7 +247,7 @@ find_archived(const BifangOptions *o, const BfIceAt *at, const BifangPoint *p, S
 	found = at->kind == BF_ICE_AT_TIME ? bifang_archive_at(table_id, at->time_ms, snap) : NULL;
 	if (found == NULL || at->time_ms < found->replaced_ms)
 		return found;
-	return p->is_thinned && found->sequence_number > p->at.main->sequence_number &&
+	return is_thinned && found->sequence_number > p->at.main->sequence_number &&
 				   bf_ice_archived_is_on_main(p->table->metadata, found)
 			   ? found
 			   : NULL;
@@ -267,70 +259,110 @@ refuse_time(const BifangOptions *o, const BfIceMetadata *m, const BfError *why)
 	int64 earliest = PG_INT64_MAX;
 
 	for (int32 i = 0; i < m->snapshots.n; i++)
-		earliest = Min(earliest, m->snapshots.all[i].timestamp_ms);
+		if (!bf_ice_is_of_bifang(&m->snapshots.all[i]))
+			earliest = Min(earliest, m->snapshots.all[i].timestamp_ms);
 	ereport(ERROR,
 			(errcode(ERRCODE_UNDEFINED_FILE),
 			 errmsg("cannot travel back in table \"%s\": %s", get_rel_name(o->relid), why->text),
-			 m->snapshots.n > 0
-				 ? errdetail("Its earliest snapshot is of %s.",
-							 timestamptz_to_str((Max(earliest, 0) - BIFANG_UNIX_MSECS) * 1000))
+			 earliest != PG_INT64_MAX
+				 ? errdetail("Its earliest snapshot is of %s.", bifang_time_text(earliest))
 				 : errdetail("It has not been flushed yet."),
 			 errhint("bifang.history() lists the times that can be read.")));
 }
 
-/* Finds the point in the table's metadata, or else in its archive. */
-static void
-resolve(MemoryContext cxt, const BifangOptions *o, const BfIceAt *at, Snapshot snap, BifangPoint *p)
+static BifangHistory
+history_of(const BifangOptions *o, const BifangPoint *p, Snapshot snap)
 {
-	const BfIceArchived *archived = NULL;
-	BfError err = {0};
-	BfStatus status = bf_ice_at_resolve(p->table, at, &p->at, &err);
-
-	p->is_thinned = status == BF_OK && at->kind == BF_ICE_AT_TIME && p->at.main != NULL &&
-					bf_ice_was_thinned(p->table->metadata, p->at.main, at->time_ms);
-	if (status == BF_ERR_NOTFOUND || p->is_thinned)
-		archived = find_archived(o, at, p, snap != NULL ? snap : GetActiveSnapshot());
-	if (archived != NULL)
-	{
-		bf_error_clear(&err);
-		status =
-			bf_ice_archived_point(bifang_arena(cxt, "archived snapshot", BIFANG_ARENA_MAX_METADATA),
-								  p->table, archived, &p->at, &err);
-		p->is_thinned = p->is_thinned && at->time_ms >= archived->replaced_ms;
-	}
-	if (status == BF_ERR_NOTFOUND && archived == NULL && at->kind == BF_ICE_AT_TIME &&
-		OidIsValid(o->relid))
-		refuse_time(o, p->table->metadata, &err);
-	if (status != BF_OK)
-		BIFANG_CHECK(bf_error_object(&err, p->metadata_path), &err);
+	return (BifangHistory){
+		o->relid, p->table->metadata,
+		bifang_archive_list(bifang_point_table_id(o, p->metadata_path, snap), snap)};
 }
 
-/* `table` is that of the metadata file, or NULL if it must be opened. `snap` NULL is the active
- * one. */
-static void
-make_point(MemoryContext cxt, const BifangOptions *o, const char *metadata_path,
-		   const BfIceTable *table, bool current, Snapshot snap, BifangPoint *out)
+/* What was found for a point of the history. */
+typedef struct Finding
 {
-	BfIceAt at = bifang_point_wanted(o);
+	BfStatus status;
+	BfError err;
+	bool is_archived;
+	bool is_thinned; /* the snapshot of the wanted time is gone, and an earlier one was found */
+	bool is_half;	 /* the snapshot has the deletes of a flush without its new rows */
+} Finding;
 
-	Assert(metadata_path != NULL);
+/* Looks for the point in the table's metadata, and then in its archive. */
+static void
+resolve(MemoryContext cxt, const BifangOptions *o, const BfIceAt *at, Snapshot snap, BifangPoint *p,
+		Finding *f)
+{
+	const BfIceMetadata *m = p->table->metadata;
+	const BfIceArchived *archived = NULL;
+
+	f->status = bf_ice_at_resolve(p->table, at, &p->at, &f->err);
+	if (f->status == BF_OK && at->kind == BF_ICE_AT_TIME)
+		f->is_thinned = bf_ice_was_thinned(m, p->at.main, at->time_ms);
+	if (f->status == BF_OK && p->at.past && !p->at.is_private && !f->is_thinned)
+		f->is_half = bf_ice_is_half(m, p->at.main);
+	if (f->status == BF_ERR_NOTFOUND || f->is_thinned)
+		archived = find_archived(o, at, p, f->is_thinned, snap);
+	if (archived == NULL)
+		return;
+	bf_error_clear(&f->err);
+	f->status =
+		bf_ice_archived_point(bifang_arena(cxt, "archived snapshot", BIFANG_ARENA_MAX_METADATA),
+							  p->table, archived, &p->at, &f->err);
+	f->is_archived = true;
+	f->is_thinned = f->is_thinned && at->time_ms >= archived->replaced_ms;
+	f->is_half = f->status == BF_OK && archived->is_step && bf_ice_changes(p->at.main) > 0;
+}
+
+BIFANG_NORETURN static void
+refuse_point(const BifangOptions *o, const BfIceAt *at, Snapshot snap, const BifangPoint *p,
+			 Finding *f)
+{
+	BifangHistory history;
+
+	if (f->status == BF_ERR_NOTFOUND && !f->is_archived && at->kind == BF_ICE_AT_TIME)
+		refuse_time(o, p->table->metadata, &f->err);
+	if (f->status != BF_OK)
+		BIFANG_CHECK(bf_error_object(&f->err, p->metadata_path), &f->err);
+	history = history_of(o, p, snap);
+	if (f->is_half)
+		bifang_refuse_half(&history, p->at.main);
+	bifang_refuse_thinned(&history, p->at.main, at->time_ms);
+}
+
+/* Completes a point that has its metadata file, its table, and `current` of that file. Returns
+ * false if the history lacks the point and `missing_ok` is set. */
+static bool
+find_point(MemoryContext cxt, const BifangOptions *o, Snapshot snap, bool missing_ok,
+		   BifangPoint *p)
+{
+	const BfIceAt at = bifang_point_wanted(o);
+	Finding f = {0};
+
+	Assert(p->metadata_path != NULL);
 	if (at.kind != BF_ICE_AT_CURRENT || o->changes_since != NULL)
 		bifang_require_preloading("time travel");
-	out->metadata_path = metadata_path;
-	out->table_id = 0;
-	out->newest = at.kind == BF_ICE_AT_CURRENT;
-	out->current = current && at.kind == BF_ICE_AT_CURRENT;
-	out->table = table != NULL ? table
-							   : bifang_lake_table_mapped(cxt, bifang_store_of(o), metadata_path,
-														  o->location_map);
-	resolve(cxt, o, &at, snap, out);
+	p->newest = at.kind == BF_ICE_AT_CURRENT;
+	p->current = p->current && p->newest;
+	if (p->table == NULL)
+		p->table =
+			bifang_lake_table_mapped(cxt, bifang_store_of(o), p->metadata_path, o->location_map);
+	if (snap == NULL && !p->newest)
+		snap = GetActiveSnapshot();
+	resolve(cxt, o, &at, snap, p, &f);
+	if (f.status == BF_OK && !f.is_thinned && !f.is_half)
+		return true;
+	if (!missing_ok || (f.status != BF_OK && f.status != BF_ERR_NOTFOUND))
+		refuse_point(o, &at, snap, p, &f);
+	return false;
 }
 
 void
 bifang_point_of(MemoryContext cxt, const BifangOptions *o, const char *metadata_path, bool current,
 				BifangPoint *out)
 {
-	make_point(cxt, o, metadata_path, NULL, current, NULL, out);
+	*out = (BifangPoint){.metadata_path = metadata_path, .current = current};
+	(void) find_point(cxt, o, NULL, false, out);
 }
 
 /* The metadata file, NULL = there is none, and the row of this database's catalog. A table that is
@@ -390,13 +422,15 @@ refuse_missing(const BifangOptions *o, const char *catalog)
 					hint != NULL ? errhint("%s", hint) : 0));
 }
 
-void
-bifang_point_open(MemoryContext cxt, const BifangOptions *o, Snapshot snap, BifangPoint *out)
+static bool
+open_point(MemoryContext cxt, const BifangOptions *o, Snapshot snap, bool missing_ok,
+		   BifangPoint *out)
 {
 	MemoryContext old = MemoryContextSwitchTo(cxt);
 	BifangLakeTable row = {0};
 	bool known;
 	bool current;
+	bool is_found;
 	const BfIceTable *table;
 	const char *viewed;
 	const char *path = find_table(o, snap, &known, &row);
@@ -414,7 +448,10 @@ bifang_point_open(MemoryContext cxt, const BifangOptions *o, Snapshot snap, Bifa
 	viewed = bifang_options_own(o)
 				 ? view_of(o, &row, snap, bifang_point_wanted(o).kind == BF_ICE_AT_CURRENT)
 				 : path;
-	make_point(cxt, o, viewed, strcmp(viewed, path) == 0 ? table : NULL, current, snap, out);
+	*out = (BifangPoint){.metadata_path = viewed,
+						 .table = strcmp(viewed, path) == 0 ? table : NULL,
+						 .current = current};
+	is_found = find_point(cxt, o, snap, missing_ok, out);
 	if (bifang_options_own(o))
 		bifang_catalog_check_kind(o, &row, out->table->metadata);
 	if (known)
@@ -423,6 +460,19 @@ bifang_point_open(MemoryContext cxt, const BifangOptions *o, Snapshot snap, Bifa
 		out->table_id = row.id;
 	}
 	MemoryContextSwitchTo(old);
+	return is_found;
+}
+
+void
+bifang_point_open(MemoryContext cxt, const BifangOptions *o, Snapshot snap, BifangPoint *out)
+{
+	(void) open_point(cxt, o, snap, false, out);
+}
+
+bool
+bifang_point_try_open(MemoryContext cxt, const BifangOptions *o, Snapshot snap, BifangPoint *out)
+{
+	return open_point(cxt, o, snap, true, out);
 }
 
 static void

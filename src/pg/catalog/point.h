@@ -3,8 +3,9 @@
  * that it tells.
  *
  * The metadata file is the one that the catalog's pointer names, or the newest of the option
- * location. The point is what the table's options name, else the settings bifang.as_of_snapshot,
- * as_of_timestamp and ref, else the current one.
+ * location. The point is what the table's options name, else the settings (travel.h), else the
+ * current one. A time means the snapshot that main had then. A time whose snapshot was thinned, and
+ * the first half of a flush, are refused (neighbours.h).
  */
 #ifndef BIFANG_PG_CATALOG_POINT_H
 #define BIFANG_PG_CATALOG_POINT_H
@@ -24,10 +25,10 @@ typedef struct BifangPoint
 	BfIcePoint at;
 	bool current;	 /* rows that the lake does not have yet belong to it */
 	bool newest;	 /* it is no point of the past */
-	bool is_thinned; /* the snapshot of the wanted time is gone, and this is an earlier one */
 } BifangPoint;
 
-/* The point in the table's history that options or settings name. */
+/* The point in the table's history that options or settings name. Raises if the session may not
+ * move the table. */
 extern BfIceAt bifang_point_wanted(const BifangOptions *o);
 /* Could the nodes in `query` ask for rows of the foreign table that break its constraints? NIL
  * stands for any query. */
@@ -40,6 +41,9 @@ bifang_point_table_id(const BifangOptions *o, const char *metadata_path, Snapsho
 /* Lives as long as cxt. Raises when there is no such table or point. */
 extern void
 bifang_point_open(MemoryContext cxt, const BifangOptions *o, Snapshot snap, BifangPoint *out);
+/* The same, but returns false if the table's history has no such state. */
+extern bool
+bifang_point_try_open(MemoryContext cxt, const BifangOptions *o, Snapshot snap, BifangPoint *out);
 /* The same of a metadata file that is known; `current`: it is what the catalog names. */
 extern void bifang_point_of(MemoryContext cxt, const BifangOptions *o, const char *metadata_path,
 							bool current, BifangPoint *out);

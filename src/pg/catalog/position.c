@@ -14,11 +14,10 @@
 #include "lake/maintain/times.h"
 #include "pg/catalog/changes/changes.h"
 #include "pg/catalog/log/ledgers.h"
-#include "pg/catalog/policies.h"
+#include "pg/catalog/travel.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
-#include "pg/server/settings.h"
 
 static int64
 hash_of(const char *text)
@@ -112,13 +111,13 @@ const BfPosition *
 bifang_position_wanted(MemoryContext cxt, const BifangOptions *o, const BifangPoint *p)
 {
 	bool meant = o->changes_since != NULL;
+	const char *text = meant ? o->changes_since : bifang_travel_of(o).changes_since;
 	const BfPosition *tables;
 	int32 n;
 
-	if (!meant && (bifang_changes_since[0] == '\0' || !o->time_travel ||
-				   o->as_of_snapshot != NULL || o->as_of_timestamp != NULL || o->ref != NULL))
+	if (text == NULL)
 		return NULL;
-	tables = parse(cxt, meant ? o->changes_since : bifang_changes_since, &n);
+	tables = parse(cxt, text, &n);
 	for (int32 i = 0; i < n; i++)
 	{
 		meant |= tables[i].name == name_of(o);
@@ -129,7 +128,7 @@ bifang_position_wanted(MemoryContext cxt, const BifangOptions *o, const BifangPo
 							errmsg("changes_since cannot be combined with as_of_snapshot, "
 								   "as_of_timestamp or ref")));
 		if (o->changes_since == NULL)
-			bifang_check_policy_time_travel(o->relid);
+			bifang_travel_check_allowed(o);
 		return &tables[i];
 	}
 	if (meant)
@@ -207,7 +206,7 @@ bifang_position_under(const BifangOptions *options, Snapshot snap)
 	BfPosition position;
 
 	snap = RegisterSnapshot(snap);
-	o.time_travel = false;
+	bifang_travel_ignore(&o);
 	bifang_point_open(CurrentMemoryContext, &o, snap, &point);
 	position = bifang_position_now(&o, &point, snap);
 	UnregisterSnapshot(snap);

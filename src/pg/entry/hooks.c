@@ -172,6 +172,30 @@ on_join_search(PlannerInfo *root, int n_levels, List *rels)
 
 /* ---- execution ---- */
 
+/* Runs `call` with bifang_row_use raised to `use`. Most statements only return rows. */
+#define WITH_ROW_USE(use, call)                          \
+	do                                                   \
+	{                                                    \
+		const BifangRowUse outer_use = bifang_row_use;   \
+		const BifangRowUse own_use = (use);              \
+                                                         \
+		if (own_use <= outer_use)                        \
+		{                                                \
+			call;                                        \
+			break;                                       \
+		}                                                \
+		PG_TRY();                                        \
+		{                                                \
+			bifang_row_use = own_use;                    \
+			call;                                        \
+		}                                                \
+		PG_FINALLY();                                    \
+		{                                                \
+			bifang_row_use = outer_use;                  \
+		}                                                \
+		PG_END_TRY();                                    \
+	} while (0)
+
 /* A cached plan must not change, so the query gets a copy. Returns the copy's memory, or NULL if
  * the plan stays. Vectors come first, because the node of a large change stands on their result. */
 static MemoryContext
@@ -197,7 +221,7 @@ rewrite_plan(QueryDesc *query, int eflags)
 }
 
 static void
-on_executor_start(QueryDesc *query, int eflags)
+start_executor(QueryDesc *query, int eflags)
 {
 	MemoryContext plan_cxt;
 
@@ -209,20 +233,44 @@ on_executor_start(QueryDesc *query, int eflags)
 								 next_start != NULL ? next_start : standard_ExecutorStart);
 	if (plan_cxt != NULL)
 		MemoryContextSetParent(plan_cxt, query->estate->es_query_cxt);
+	bifang_check_past(query);
+}
+
+static void
+on_executor_start(QueryDesc *query, int eflags)
+{
+	WITH_ROW_USE(bifang_row_use_of(query), start_executor(query, eflags));
+}
+
+/* A parallel worker would not know that the rows of its scans are stored. */
+static void
+run_executor(QueryDesc *query, BIFANG_RUN_PARAMETERS)
+{
+	const bool runs_alone = bifang_row_use != BIFANG_ROWS_RETURNED &&
+							query->plannedstmt->parallelModeNeeded && bifang_travel_is_on();
+	const int level = runs_alone ? NewGUCNestLevel() : 0;
+
+	if (runs_alone)
+		bifang_capture_set("max_parallel_workers", "0");
+	bifang_change_run_executor(query, BIFANG_RUN_ARGUMENTS,
+							   next_run != NULL ? next_run : standard_ExecutorRun);
+	if (runs_alone)
+		AtEOXact_GUC(true, level);
 }
 
 static void
 on_executor_run(QueryDesc *query, BIFANG_RUN_PARAMETERS)
 {
-	bifang_change_run_executor(query, BIFANG_RUN_ARGUMENTS,
-							   next_run != NULL ? next_run : standard_ExecutorRun);
+	WITH_ROW_USE(bifang_row_use_of(query), run_executor(query, BIFANG_RUN_ARGUMENTS));
 }
 
 static void
 on_executor_finish(QueryDesc *query)
 {
-	bifang_change_finish_executor(query,
-								  next_finish != NULL ? next_finish : standard_ExecutorFinish);
+	const ExecutorFinish_hook_type next =
+		next_finish != NULL ? next_finish : standard_ExecutorFinish;
+
+	WITH_ROW_USE(bifang_row_use_of(query), bifang_change_finish_executor(query, next));
 }
 
 /* ---- utility statements ---- */
@@ -230,7 +278,7 @@ on_executor_finish(QueryDesc *query)
 /* The catalog is read only for a statement that has a translation: a failed transaction, in which
  * ROLLBACK comes here, cannot read it. */
 static void
-on_utility(PlannedStmt *planned, const char *text, bool is_read_only, ProcessUtilityContext context,
+run_utility(PlannedStmt *planned, const char *text, bool is_read_only, ProcessUtilityContext context,
 		   ParamListInfo params, QueryEnvironment *env, DestReceiver *dest,
 		   QueryCompletion *completion)
 {
@@ -255,6 +303,15 @@ on_utility(PlannedStmt *planned, const char *text, bool is_read_only, ProcessUti
 		!OidIsValid(get_foreign_data_wrapper_oid("bifang_fdw", true)) ||
 		!translate(&u, copyObjectImpl(planned->utilityStmt)))
 		u.next(planned, text, is_read_only, context, params, env, dest, completion);
+}
+
+static void
+on_utility(PlannedStmt *planned, const char *text, bool is_read_only, ProcessUtilityContext context,
+		   ParamListInfo params, QueryEnvironment *env, DestReceiver *dest,
+		   QueryCompletion *completion)
+{
+	WITH_ROW_USE(bifang_row_use_of_utility(planned->utilityStmt),
+				 run_utility(planned, text, is_read_only, context, params, env, dest, completion));
 }
 
 /* A single mirror ends before its lake table leaves the catalog. */

@@ -22,6 +22,7 @@
 
 #include "iceberg/table/columns.h"
 #include "lake/maintain/times.h"
+#include "pg/catalog/consumers.h"
 #include "pg/catalog/feeds.h"
 #include "pg/dml/change/statements.h"
 #include "pg/maintain/jobs.h"
@@ -103,7 +104,8 @@ find_files(Retention *r)
 	BfKind kind;
 
 	bifang_column_options_get(r->options->relid, r->attnum, &column);
-	bifang_point_of(CurrentMemoryContext, r->options, r->row->metadata_location, true, &point);
+	bifang_point_of(CurrentMemoryContext, bifang_options_at_present(r->options),
+					r->row->metadata_location, true, &point);
 	not_null.field = bf_ice_column_find(
 		point.table, &point.at, point.at.schema, column.field_id,
 		bifang_to_utf8(bifang_column_name(&column, r->options->retention_column)));

@@ -22,6 +22,7 @@
 #include "log/ledger/remote_batches.h"
 #include "pg/catalog/point.h"
 #include "pg/catalog/tables/walls.h"
+#include "pg/catalog/travel.h"
 #include "pg/maintain/lake.h"
 #include "pg/ddl/options/servers.h"
 #include "pg/scan/read/taken.h"
@@ -48,7 +49,7 @@ take_namespace(FunctionCallInfo fcinfo, BifangOptions *o)
 	/* The server's own is a default for its foreign tables, not what its catalog has. */
 	for (const BifangFormat *const *f = bifang_formats(); !o->format->lake; f++)
 		o->format = *f;
-	o->time_travel = false;
+	bifang_travel_ignore(o);
 	o->local_only = true; /* the merged metadata is a file of this backend */
 	Assert(bifang_options_own(o));
 }

@@ -38,6 +38,8 @@ typedef struct BifangOptions
 	bool local_only;	 /* an outside catalog is not asked for the commits of other engines */
 	bool remote_catalog; /* another database has the catalog: see remote.h */
 	const BifangFormat *format; /* that format_name means */
+	/* The settings of time travel that count (travel.h); NULL for the session's present ones. */
+	const struct BifangTravel *travel;
 } BifangOptions;
 
 typedef BfLoginOptions BifangLoginOptions;

@@ -37,12 +37,14 @@
 #include "pg/catalog/point.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/walls.h"
+#include "pg/catalog/travel.h"
 #include "pg/convert/out.h"
 #include "pg/convert/typemap.h"
 #include "pg/ddl/options/alter.h"
 #include "pg/ddl/tables/bind.h"
 #include "pg/ddl/tables/comments.h"
 #include "pg/ddl/tables/create.h"
+#include "pg/ddl/tables/fixed_time.h"
 #include "pg/ddl/tables/indexes.h"
 #include "pg/ddl/tables/infer.h"
 #include "pg/ddl/tables/layout.h"
@@ -130,7 +132,7 @@ schema_at_point(Oid relid, const BfIceTable *t)
 	BfError ignored = {0};
 
 	bifang_options_get(relid, &o);
-	o.time_travel = false;
+	bifang_travel_ignore(&o);
 	at = bifang_point_wanted(&o);
 	return bf_ice_at_resolve(t, &at, &point, &ignored) == BF_OK ? point.schema : t->schema;
 }
@@ -385,6 +387,7 @@ bind_table(Oid relid)
 	bool owns;
 	bool found;
 
+	bifang_fix_time(relid, is_dumped);
 	bifang_options_get(relid, &o);
 	if (bifang_options_built_in(&o))
 		bifang_require_preloading("lake tables");
@@ -577,6 +580,9 @@ bifang_on_alter_foreign_table(PG_FUNCTION_ARGS)
 		bifang_foreach_oid (relid, bifang_tables_of_event(CreateCommandTag(trigger->parsetree)))
 			if (binds || !bifang_layout_can_change(relid))
 				check_binding(relid);
+	if (bifang_option_in(bifang_altered_options(trigger->parsetree), "as_of_timestamp") != NULL)
+		bifang_foreach_oid (relid, bifang_tables_of_event(CreateCommandTag(trigger->parsetree)))
+			bifang_fix_time(relid, false);
 	if (bifang_option_in(bifang_altered_options(trigger->parsetree), "table_location") != NULL)
 		bifang_foreach_oid (relid, bifang_tables_of_event(CreateCommandTag(trigger->parsetree)))
 			follow_location(relid);

@@ -13,6 +13,7 @@
 #include "utils/sampling.h"
 #include "utils/snapmgr.h"
 
+#include "pg/catalog/travel.h"
 #include "pg/scan/read/scan.h"
 #include "pg/server/authors.h"
 #include "pg/server/columns.h"
@@ -90,7 +91,7 @@ options_of(Relation relation)
 	BifangOptions o;
 
 	bifang_options_get(RelationGetRelid(relation), &o);
-	o.time_travel = false;
+	bifang_travel_ignore(&o);
 	o.userid = relation->rd_rel->relowner;
 	return o;
 }

@@ -7,6 +7,7 @@
 #include "utils/memutils.h"
 
 #include "pg/catalog/store/access.h"
+#include "pg/catalog/travel.h"
 #include "pg/scan/read/kind.h"
 #include "pg/scan/read/unit.h"
 #include "pg/server/host.h"
@@ -40,6 +41,7 @@ bifang_scan_new(MemoryContext cxt, Relation rel, List *attrs, BifangPushdown *pu
 	else
 		bifang_options_get(s->relid, &s->options);
 	s->options.store = NULL;
+	bifang_travel_keep(&s->options);
 	s->cols.n = list_length(attrs);
 	s->cols.list = palloc0((Size) s->cols.n * sizeof *s->cols.list);
 	foreach (lc, attrs)

@@ -73,8 +73,10 @@ for my $round (1 .. 11)
 }
 like(join(q{ }, (outcome($node, 'SELECT (SELECT count(*) FROM e_then), (SELECT count(*) FROM e_snapshot)'))[ 1, 2 ]), qr/^2[|]5 \S+ NOTICE/,
 	'thinning keeps the snapshots that foreign tables name');
-like(join(q{ }, as_of($times[2], 'SELECT count(*) FROM e')), qr/^2 \S+ WARNING: +"e" is read as of its snapshot of .* thinned/, 'a thinned time says so');
-unlike((as_of($times[-1], 'SELECT count(*) FROM e'))[1], qr/WARNING/, 'a recent one does not');
+my $refusal = (as_of($times[2], 'SELECT count(*) FROM e'))[1];
+like($refusal, qr/ERROR: +the snapshot that table "e" had at .* was thinned/, 'a thinned time is refused');
+like(join(q{,}, map { (as_of($_, 'SELECT count(*) FROM e'))[0] } $refusal =~ /snapshot \d+ of ([^,\n]*\d)/g), qr/^2,[45]$/, '... with the nearest good times');
+is((as_of($times[-1], 'SELECT count(*) FROM e'))[0], 11, 'a recent one is read');
 is(sql('SELECT kind, error FROM bifang.jobs WHERE error IS NOT NULL'), q{}, 'no job has failed');
 $clock->finish;
 done_testing();

@@ -7,7 +7,7 @@ use Lake;
 
 my $node = new_lake('positions', init => [ allows_streaming => 1 ], fsync => 'off', wal_writer_delay => '10s');
 my $position = "SELECT bifang.position('t');";
-my $as_of_0_4 = "SELECT split_part(token, '.', 1) FROM bifang.read_point('t');";    # a token has the form that release 0.4 wrote
+my $as_of_0_4 = "SELECT substring(token, ':([^.]*)') FROM bifang.read_point('t');";    # a token has the form that release 0.4 wrote
 my $refused = qr/since the position are not known/;
 
 sub sql { return $node->safe_psql('postgres', $_[0]); }

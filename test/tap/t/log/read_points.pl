@@ -16,17 +16,16 @@ sub error_of { my ($sql) = @_; return (outcome($node, $sql))[2]; }
 sql(<<'SQL');
 CREATE FOREIGN TABLE e (gone int, id int, v text, part int) SERVER lake OPTIONS (partition_by 'part');
 ALTER TABLE e DROP gone;
-CREATE FOREIGN TABLE placed (id int, v text, file text OPTIONS (meta 'file'), pos bigint OPTIONS (meta 'pos')) SERVER lake OPTIONS (table 'e');
+CREATE FOREIGN TABLE placed (id int, v text, file text OPTIONS (meta 'file'), pos bigint OPTIONS (meta 'pos')) SERVER lake OPTIONS (table 'e', ref 'main');
+CREATE TABLE snapshots (snapshot_id bigint, LIKE placed);
 CREATE TABLE points AS SELECT 0 AS n, p.*, '' AS expected FROM bifang.read_point('e') p WITH NO DATA;
 CREATE SEQUENCE ids;
+CREATE FUNCTION main_rows(bigint) RETURNS SETOF placed LANGUAGE plpgsql STRICT AS 'BEGIN RETURN QUERY TABLE placed; END';
 CREATE PROCEDURE take() LANGUAGE sql AS $$
 	INSERT INTO points SELECT (SELECT count(*) FROM points), p.*, (SELECT count(*) || ' ' || coalesce(md5(string_agg(id || v, ' ' ORDER BY id)), '') FROM e)
-	FROM bifang.read_point('e') p $$;
-CREATE FUNCTION snapshot_rows(snapshot_id bigint) RETURNS SETOF placed LANGUAGE plpgsql SET bifang.as_of_snapshot = '' STRICT AS $$
-BEGIN
-	PERFORM set_config('bifang.as_of_snapshot', snapshot_id::text, true);
-	RETURN QUERY EXECUTE 'TABLE placed';
-END $$;
+	FROM bifang.read_point('e') p;
+	INSERT INTO snapshots SELECT snapshot_id, r.* FROM (SELECT snapshot_id FROM points EXCEPT SELECT snapshot_id FROM snapshots) new, main_rows(snapshot_id) r $$;
+CREATE FUNCTION snapshot_rows(bigint) RETURNS SETOF placed LANGUAGE sql AS 'SELECT id, v, file, pos FROM snapshots WHERE snapshot_id = $1';
 CREATE FUNCTION union_at(p points, pieces int, by_files boolean) RETURNS text LANGUAGE sql AS $$
 	SELECT count(*) || ' ' || coalesce(md5(string_agg(id || v, ' ' ORDER BY id)), '') FROM (
 		SELECT id, v FROM snapshot_rows(p.snapshot_id) s WHERE NOT EXISTS (SELECT FROM bifang.read_point_deletes('e', p.token) d

@@ -115,10 +115,13 @@ for my $i (0 .. $#moments)
 	push @wrong_changes, "appends $i" if $appended != 10 * ($steps - int(($i + 1) / 2));
 	next if $i < 22;
 
-	# The state of that time, or an earlier one that was still current within the same four hours.
-	my $state = sql("BEGIN; SET LOCAL bifang.as_of_timestamp = '$moment->{time}'; SELECT $digest FROM thin; COMMIT");
+	# The last flushed state of that time, or a refusal that names one that was still current within the same four hours.
+	my (undef, $state, $said) = outcome($node, "SET bifang.as_of_timestamp = '$moment->{time}'; SELECT $digest FROM thin");
+	my ($nearest) = $said =~ /was\ thinned\nDETAIL:.*?snapshot\ \d+\ of\ ([^,]*)/x;
+	$state = sql("BEGIN; SET LOCAL bifang.as_of_timestamp = '$nearest'; SELECT $digest FROM thin; COMMIT") if defined $nearest;
 	my $shown = first { $moments[$_]{state} eq $state } reverse 0 .. $i;
-	push @wrong_past, $i if !defined $shown || ($shown < $i && $moment->{seconds} - $moments[ $shown + 1 ]{seconds} > 4 * 3600 + 70);
+	push @wrong_past, $i if !defined $shown || (!defined $nearest && $shown < $i - $i % 2)
+		|| ($shown < $i && $moment->{seconds} - $moments[ $shown + 1 ]{seconds} > 4 * 3600 + 70);
 }
 is("@wrong_changes", q{}, 'every position gives exactly the changes since then');
 is("@wrong_past", q{}, 'time travel shows a state that the table had');

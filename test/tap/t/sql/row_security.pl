@@ -202,27 +202,7 @@ sql(q{SELECT bifang.flush('l.s_rows')});
 my $before = sql('SELECT clock_timestamp()');
 my $position = sql(q{SELECT bifang.position('l.s')});
 sql(q{DELETE FROM l.s WHERE id > 7000; SELECT bifang.flush('l.s_rows')});
-is(run_in('l', 'ann', "SET bifang.as_of_timestamp = '$before'; $reads[0]"), run_in('h', 'ann', $reads[0]), 'time travel obeys the policy');
-sql('INSERT INTO l.s SELECT * FROM source WHERE id > 7000');
-is(run_in('l', 'ann', "SET bifang.changes_since = '$position'; SELECT DISTINCT tenant FROM s"), 'ann', '... and so does the change feed');
-
-# A revoked membership in a lake table must not open the present rows of another table.
-sql(q{CREATE TABLE passes (tenant text) PARTITION BY LIST (tenant); CREATE TABLE pass_rows PARTITION OF passes DEFAULT USING bifang; CREATE VIEW pass_view AS TABLE passes;
-	CREATE FUNCTION pass() RETURNS text STABLE SECURITY DEFINER RETURN (TABLE pass_view); CREATE FUNCTION inlined() RETURNS SETOF h.s STABLE LANGUAGE sql AS 'TABLE h.s';
-	GRANT SELECT ON passes, pass_rows, pass_view TO PUBLIC; INSERT INTO passes VALUES ('bob'); SELECT bifang.flush('pass_rows')});
-my $travel = sql(q{SELECT format('set_config(%L, %L, true)', 'bifang.as_of_timestamp', clock_timestamp())});
-$position = sql(q{SELECT bifang.position('passes')});
-sql(q{DELETE FROM passes; SELECT bifang.flush('pass_rows')});
-for my $source ('TABLE pass_rows', 'TABLE pass_view', 'SELECT pass()')
-{
-	sql("ALTER POLICY own ON h.s USING (tenant = ($source))");
-	like(run_in('h', 'ann', $_), qr/^42501.*time\ travel/mx, "$source: $_") for "SELECT $travel; SELECT count(*) FROM inlined()",
-		"SELECT $travel; INSERT INTO s VALUES (0, 'bob')", "SET bifang.changes_since = '$position'; DELETE FROM s";
-	like(run_in('h', 'ann', "SELECT $travel IS NULL, (SELECT count(*) FROM s)"), qr/^(?:42501|f\|0$)/x, '... nor does a setting that changes during the query');
-}
-is(run_in('h', 'ann', "SELECT FROM $travel; TABLE passes"), 'bob', 'the memberships alone have their history');
-is(run_in('h', 'boss', "SELECT FROM $travel; SELECT DISTINCT tenant FROM s JOIN passes USING (tenant)"), 'bob', 'a role above the policy can join that history');
-is(run_in('h', 'postgres', "ALTER TABLE pass_rows OPTIONS (time_travel 'off'); SET ROLE ann; SELECT FROM $travel; SELECT count(*) FROM s"), 0, 'the hint works');
+like(run_in('l', 'ann', "SET bifang.$_; $reads[0]"), qr/^42501.*time\ travel/x, 'a tenant cannot travel') for "as_of_timestamp = '$before'", "changes_since = '$position'";
 
 my ($dump) = run_command([ 'pg_dump', '--schema-only', '--schema=l', $node->connstr('postgres') ]);
 like($dump, qr/ATTACH\ PARTITION\ l.s_rows.*CREATE\ POLICY\ own\ ON\ l.s\ .*ENABLE\ ROW\ LEVEL/sx, 'a dump has the policy');

@@ -4,6 +4,7 @@
  */
 #include "pg/catalog/key/key.h"
 #include "pg/catalog/store/access.h"
+#include "pg/catalog/travel.h"
 #include "pg/table/commit/catalogs.h"
 #include "pg/scan/source/lake/internal.h"
 
@@ -269,6 +270,7 @@ import_own_table(BifangImport *im)
 	Snapshot snap = RegisterSnapshot(bifang_work_snapshot());
 	BifangPoint point;
 
+	bifang_travel_ignore(&im->options);
 	bifang_point_open(CurrentMemoryContext, &im->options, snap, &point);
 	UnregisterSnapshot(snap);
 	im->lake = point.table->metadata;

@@ -5,7 +5,11 @@
 #include "postgres.h"
 
 #include "access/htup_details.h"
+#include "access/xlog.h"
 #include "catalog/namespace.h"
+#include "catalog/pg_control.h"
+#include "common/hmac.h"
+#include "common/sha2.h"
 #include "funcapi.h"
 #include "miscadmin.h"
 #include "utils/acl.h"
@@ -16,6 +20,7 @@
 
 #include "iceberg/commit/commit.h"
 #include "pg/catalog/show.h"
+#include "pg/catalog/travel.h"
 #include "pg/scan/source/lake/internal.h"
 #include "pg/scan/follow/follow.h"
 #include "pg/server/encoding.h"
@@ -27,6 +32,7 @@ PG_FUNCTION_INFO_V1(bifang_read_point);
 PG_FUNCTION_INFO_V1(bifang_read_point_rows);
 PG_FUNCTION_INFO_V1(bifang_read_point_deletes);
 
+#define SIGNATURE_DIGITS 32
 #define PIECES_MAX 100000
 #define VALID_MS_MAX ((int64) 365 * 24 * 3600 * 1000)
 
@@ -66,13 +72,38 @@ open_table(const BifangOptions *o)
 
 /* Tokens -------------------------------------------------------------------------------------- */
 
+/* The key is the cluster's secret nonce, which its standbys share. */
+static const char *
+signature_of(const char *fields)
+{
+	const char *message = psprintf("bifang read point %s", fields);
+	pg_hmac_ctx *hmac = pg_hmac_create(PG_SHA256);
+	uint8 digest[PG_SHA256_DIGEST_LENGTH];
+	char *hex = palloc0(SIGNATURE_DIGITS + 1);
+
+	if (pg_hmac_init(hmac, (const uint8 *) GetMockAuthenticationNonce(), MOCK_AUTH_NONCE_LEN) < 0 ||
+		pg_hmac_update(hmac, (const uint8 *) message, strlen(message)) < 0 ||
+		pg_hmac_final(hmac, digest, sizeof digest) < 0)
+		elog(ERROR, "could not sign a read point: %s", pg_hmac_error(hmac));
+	pg_hmac_free(hmac);
+	(void) hex_encode((const char *) digest, SIGNATURE_DIGITS / 2, hex);
+	return hex;
+}
+
+/* A token is a signature, a colon and the fields. With fields of its own making, a reader could
+ * read any earlier state of the log, which only the table's owner may. */
 static BifangRemainderToken
-parse_token(const text *argument)
+parse_token(Oid relid, const text *argument)
 {
 	BfArena *a = bifang_arena(CurrentMemoryContext, "token", BIFANG_ARENA_MAX_METADATA);
+	char *given = text_to_cstring(argument);
+	const bool has_signature = strcspn(given, ":") == SIGNATURE_DIGITS && given[SIGNATURE_DIGITS] == ':';
+	char *fields = has_signature ? given + SIGNATURE_DIGITS + 1 : given;
+	const bool is_signed =
+		has_signature && strncmp(given, signature_of(fields), SIGNATURE_DIGITS) == 0;
 	BifangRemainderToken token;
 
-	if (!bf_read_point_parse(a, text_to_cstring(argument), &token))
+	if ((!is_signed && !bifang_travel_is_owner(relid)) || !bf_read_point_parse(a, fields, &token))
 		ereport(ERROR,
 				(errcode(ERRCODE_INVALID_PARAMETER_VALUE), errmsg("invalid token of a read point"),
 				 errhint("Use the column \"token\" of bifang.read_point().")));
@@ -142,6 +173,7 @@ bifang_read_point(PG_FUNCTION_ARGS)
 	const BifangRemainderToken token = bifang_remainder_token_now(w, o);
 	Datum values[5];
 	bool nulls[5] = {p->at.main == NULL};
+	const char *fields;
 	TupleDesc desc;
 
 	if (get_call_result_type(fcinfo, NULL, &desc) != TYPEFUNC_COMPOSITE)
@@ -151,9 +183,9 @@ bifang_read_point(PG_FUNCTION_ARGS)
 	warn_of_older_schema(o, p);
 	bifang_position_make_durable();
 	values[0] = Int64GetDatum(token.position.main_id);
-	values[1] = CStringGetTextDatum(psprintf("%s." INT64_FORMAT "." INT64_FORMAT,
-											 bifang_position_text(&token.position, 1),
-											 token.n_entries, token.n_pending));
+	fields = psprintf("%s." INT64_FORMAT "." INT64_FORMAT, bifang_position_text(&token.position, 1),
+					  token.n_entries, token.n_pending);
+	values[1] = CStringGetTextDatum(psprintf("%s:%s", signature_of(fields), fields));
 	values[2] = Int64GetDatum(token.n_entries);
 	values[3] = Int32GetDatum(list_length(bifang_remainder_find(w, o, &token)->files));
 	values[4] = TimestampTzGetDatum(valid_until(o, p->table->metadata));
@@ -175,7 +207,7 @@ request_of(FunctionCallInfo fcinfo)
 	if (PG_ARGISNULL(1) || PG_ARGISNULL(2) || PG_ARGISNULL(3) || PG_ARGISNULL(4))
 		ereport(ERROR, (errcode(ERRCODE_NULL_VALUE_NOT_ALLOWED),
 						errmsg("only the first argument of bifang.read_point_rows() can be NULL")));
-	r.token = parse_token(PG_GETARG_TEXT_PP(1));
+	r.token = parse_token(r.relid, PG_GETARG_TEXT_PP(1));
 	r.piece = PG_GETARG_INT32(2);
 	r.pieces = PG_GETARG_INT32(3);
 	r.changed_files = PG_GETARG_BOOL(4);
@@ -236,7 +268,7 @@ Datum
 bifang_read_point_deletes(PG_FUNCTION_ARGS)
 {
 	const BifangOptions *o = table_of(PG_GETARG_OID(0));
-	const BifangRemainderToken token = parse_token(PG_GETARG_TEXT_PP(1));
+	const BifangRemainderToken token = parse_token(o->relid, PG_GETARG_TEXT_PP(1));
 	const Oid catalog = get_relname_relid("iceberg_tables", get_namespace_oid("bifang", false));
 	const BfIceThinned *paths;
 	const BifangRemainder *rest;
