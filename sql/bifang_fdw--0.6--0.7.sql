@@ -53,6 +53,11 @@ ALTER EVENT TRIGGER bifang_check_preloading ENABLE ALWAYS;
 
 -- Mirrors -----------------------------------------------------------------------------------------
 
+DROP FUNCTION bifang.upgrade_mirror_schema(name);
+COMMENT ON COLUMN bifang.mirror.follows IS 'The word name, once the mirror is migrated from an earlier release.';
+COMMENT ON COLUMN bifang.mirror.rules IS '1, once the mirror is migrated from an earlier release.';
+COMMENT ON COLUMN bifang.schema_mirror.rules IS '1, once the mirrors are migrated from an earlier release.';
+
 -- The REST catalog --------------------------------------------------------------------------------
 
 DROP EVENT TRIGGER bifang_on_declaration_start;

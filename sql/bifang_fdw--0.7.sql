@@ -748,9 +748,8 @@ COMMENT ON COLUMN bifang.mirror.shape IS 'The columns, partitions and keys of th
 COMMENT ON COLUMN bifang.mirror.kept IS 'A condition for the rows of partitions that the source has dropped.';
 COMMENT ON COLUMN bifang.mirror.fields IS 'For each column of the source, the field of the lake table that has its values.';
 COMMENT ON COLUMN bifang.mirror.entries IS 'The transactions that a copy waits for, as in bifang.schema_mirror_table.';
-COMMENT ON COLUMN bifang.mirror.follows IS
-	'Whether the mirror follows the name or its table, when another table takes the name. Releases before 0.5 left it null.';
-COMMENT ON COLUMN bifang.mirror.rules IS '1: new columns keep the types of the source. Null: many become text, as in release 0.4.';
+COMMENT ON COLUMN bifang.mirror.follows IS 'The word name, once the mirror is migrated from an earlier release.';
+COMMENT ON COLUMN bifang.mirror.rules IS '1, once the mirror is migrated from an earlier release.';
 REVOKE ALL ON bifang.mirror FROM PUBLIC;
 SELECT pg_catalog.pg_extension_config_dump('bifang.mirror', '');
 
@@ -782,7 +781,7 @@ CREATE TABLE bifang.schema_mirror (
 ) USING heap;
 COMMENT ON TABLE bifang.schema_mirror IS
 	'The schemas whose lake tables mirror another schema, and how far each has applied the WAL.';
-COMMENT ON COLUMN bifang.schema_mirror.rules IS '1: tables keep their types and replica identities. Null: the rules of release 0.4 hold.';
+COMMENT ON COLUMN bifang.schema_mirror.rules IS '1, once the mirrors are migrated from an earlier release.';
 REVOKE ALL ON bifang.schema_mirror FROM PUBLIC;
 SELECT pg_catalog.pg_extension_config_dump('bifang.schema_mirror', '');
 
@@ -891,11 +890,6 @@ CREATE FUNCTION bifang.ingest_schema(target_schema name) RETURNS bigint
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_ingest_schema';
 COMMENT ON FUNCTION bifang.ingest_schema(name) IS
 	'Waits until the mirrors of a schema have every change that was committed before the call. Returns the number of rows and changes that the call itself applied.';
-
-CREATE FUNCTION bifang.upgrade_mirror_schema(target_schema name) RETURNS void
-	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_upgrade_mirror_schema';
-COMMENT ON FUNCTION bifang.upgrade_mirror_schema(name) IS
-	'Converts mirrors from release 0.4 to the column types of their sources, and restores the replica identities of the sources. A mirror whose types change is copied again.';
 
 CREATE FUNCTION bifang.drop_mirror_schema(target_schema name) RETURNS void
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_drop_mirror_schema';

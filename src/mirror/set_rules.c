@@ -14,12 +14,6 @@ const BfSetRules bf_rules_of_single = {
 	.keeps_definition = true, .casts_values = true, .settle_tries = 50};
 
 bool
-bf_set_copies_types(const BfSetRules *rules, BfMirrorRelease release)
-{
-	return release != BF_MIRRORS_0_4 && !rules->keeps_definition;
-}
-
-bool
 bf_set_reserves_option(const char *name)
 {
 	static const char *const reserved[] = {

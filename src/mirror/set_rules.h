@@ -1,17 +1,10 @@
 /*
- * mirror/set_rules.h: how sets of mirrors differ, by their kind and by the release that made them.
+ * mirror/set_rules.h: how the mirrors of a schema differ from a single mirror.
  */
 #ifndef BF_MIRROR_SET_RULES_H
 #define BF_MIRROR_SET_RULES_H
 
 #include <stdbool.h>
-
-/* The release whose rules a set of mirrors follows: the one that made it, until it is upgraded. */
-typedef enum BfMirrorRelease
-{
-	BF_MIRRORS_0_4, /* many types become text, and all sources get REPLICA IDENTITY FULL */
-	BF_MIRRORS_0_5
-} BfMirrorRelease;
 
 /* The differences in behavior between the mirrors of a schema and a single mirror. */
 typedef struct BfSetRules
@@ -27,7 +20,10 @@ typedef struct BfSetRules
 	 * owner.
 	 */
 	bool has_owner;
-	/* A mirror's owner chooses its columns, their types and its key (pg/ingest/mirror/plan.c). */
+	/*
+	 * A mirror's owner chooses its columns, their types and its key (pg/ingest/mirror/plan.c).
+	 * Otherwise the mirrors' schema gets copies of the source's enums and collations.
+	 */
 	bool keeps_definition;
 	/* Values are cast as in an assignment. Otherwise the column's type reads their text. */
 	bool casts_values;
@@ -48,8 +44,6 @@ typedef struct BfSetRules
 extern const BfSetRules bf_rules_of_schema;
 extern const BfSetRules bf_rules_of_single;
 
-/* True if the mirrors' schema gets copies of the source's enums and collations. */
-extern bool bf_set_copies_types(const BfSetRules *rules, BfMirrorRelease release);
 /* True if the user may not set this table option for the mirrors of a schema. */
 extern bool bf_set_reserves_option(const char *name);
 

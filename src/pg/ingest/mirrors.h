@@ -75,4 +75,7 @@ extern void bifang_mirrors_adopt(const List *schemas, bool force);
  */
 extern void bifang_slots_drop_on_standby(void);
 
+/* The update's step: gives the stored mirrors today's rules, and names those that change. */
+extern void bifang_mirrors_migrate(void);
+
 #endif

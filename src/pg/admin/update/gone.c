@@ -16,3 +16,4 @@
 	}
 
 GONE(bifang_is_current)
+GONE(bifang_upgrade_mirror_schema)

@@ -22,7 +22,9 @@
 #include "pg/admin/update/old_ownership.h"
 #include "pg/admin/update/old_rows.h"
 #include "pg/catalog/work/work.h"
+#include "pg/ddl/tables/fixed_time.h"
 #include "pg/ddl/tables/names.h"
+#include "pg/ingest/mirrors.h"
 #include "pg/maintain/amend.h"
 #include "pg/maintain/publish.h"
 #include "pg/server/attempt.h"
@@ -107,6 +109,8 @@ migrate(void)
 	/* A standby inherits only a lease that it knows, and the worker would begin it later. */
 	if (bifang_maintenance_runs())
 		(void) bifang_leases_begin_missing();
+	bifang_mirrors_migrate();
+	bifang_fix_stored_times();
 	bifang_dumpers_extend(true);
 	end_pauses();
 }

@@ -46,7 +46,7 @@ static const Size set_offsets[] = {SET(schema),
 								   SET(report.lag_bytes),
 								   SET(report.wal_bytes),
 								   SET(error),
-								   SET(release),
+								   SET(rules),
 								   SET(server_name),
 								   SET(source_server_name)};
 static const BifangFields set_fields = {"schema_mirror", sizeof(BifangMirrorSet), SET(row),

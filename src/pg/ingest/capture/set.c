@@ -15,12 +15,6 @@ bifang_set_rules(const BifangMirrorSet *set)
 	return OidIsValid(set->schema) ? &bf_rules_of_schema : &bf_rules_of_single;
 }
 
-BfMirrorRelease
-bifang_mirror_release(void)
-{
-	return BF_MIRRORS_0_5;
-}
-
 BfSourceShape *
 bifang_mirror_shape(BifangMirror *m)
 {

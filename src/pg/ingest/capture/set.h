@@ -88,7 +88,7 @@ typedef struct BifangMirror
 	int64 held_bytes;
 	int64 copy_bytes; /* the size of the source data to copy; negative: not measured */
 	BifangFailures trouble;
-	const char *follows; /* whether a single mirror follows its source's name or OID (singles.h) */
+	const char *follows; /* BIFANG_FOLLOWS_NAME (singles.h), once a single mirror is migrated */
 	/* catalog events whose older writers a copy waits for (mirror/older_writers.h) */
 	List *entries;
 	TimestampTz copy_began; /* when the mirror last entered the state COPYING */
@@ -135,6 +135,8 @@ typedef struct BifangSlotReport
 	XLogRecPtr wal_end;
 } BifangSlotReport;
 
+#define BIFANG_MIRROR_RULES 1
+
 /* Mirrors that share a replication slot and advance together. */
 typedef struct BifangMirrorSet
 {
@@ -152,7 +154,7 @@ typedef struct BifangMirrorSet
 	const char *digest;		/* the digest of the source's catalog at applied_lsn */
 	BifangSlotReport report;
 	const char *error;
-	BfMirrorRelease release;
+	int32 rules; /* BIFANG_MIRROR_RULES; 0 until the set is migrated (mirror/migration.c) */
 	/* The servers' names when this row was last stored, because pg_upgrade changes their OIDs. */
 	const char *server_name;
 	const char *source_server_name;
@@ -178,8 +180,6 @@ bifang_set_position(const BifangMirrorSet *set)
 }
 
 extern const BfSetRules *bifang_set_rules(const BifangMirrorSet *set);
-/* Returns the release whose rules new mirrors get, by the installed version of the extension. */
-extern BfMirrorRelease bifang_mirror_release(void);
 
 static inline bool
 bifang_set_is_local(const BifangMirrorSet *set)

@@ -1,9 +1,8 @@
 /*
  * pg/ingest/capture/singles.c: see singles.h.
  *
- * Release 0.3 stored a shape as three arrays. They are still written, because the extension may
- * not be updated yet. A file node of 0 in them says that the mirror needs a copy, and a 1 after it
- * that its slot was lost.
+ * Three arrays have the source's columns with their targets, and its leaves. A file node of 0 in
+ * them says that the mirror needs a copy, and a 1 after it that its slot was lost.
  */
 #include "pg/ingest/capture/singles.h"
 
@@ -17,7 +16,6 @@
 
 #include "mirror/texts.h"
 #include "pg/catalog/rows/mapper.h"
-#include "pg/ddl/options/table_options.h"
 #include "pg/ingest/capture/shape.h"
 #include "pg/ingest/capture/slot.h"
 #include "pg/ingest/capture/state.h"
@@ -50,7 +48,7 @@ static const Size offsets[] = {AT(mirror.target),
 							   AT(mirror.has.kept),
 							   AT(mirror.has.fields),
 							   AT(mirror.follows),
-							   AT(set.release),
+							   AT(set.rules),
 							   AT(mirror.entries),
 							   AT(mirror.former_names),
 							   AT(mirror.acknowledged),
@@ -174,7 +172,7 @@ bifang_single_new(Oid source, Oid target)
 							   .target = target,
 							   .state = BIFANG_MIRROR_OUTDATED,
 							   .follows = BIFANG_FOLLOWS_NAME};
-	r->set.release = bifang_mirror_release();
+	r->set.rules = BIFANG_MIRROR_RULES;
 	return set_of(r);
 }
 
@@ -194,17 +192,6 @@ bifang_single_drop(const BifangMirrorSet *set)
 	bifang_slot_drop_at_commit(set->slot);
 }
 
-/* For a row from a dump, or from before the update. Release 0.3 stored no shape. Release 0.4 stored
- * one at its first ingest, but had marked the tables of 0.3 with an option. */
-static bool
-seems_of_third_release(const BifangMirror *m)
-{
-	const char *direct_load =
-		get_rel_name(m->target) != NULL ? bifang_table_option(m->target, "direct_load") : NULL;
-
-	return (direct_load != NULL && strcmp(direct_load, "false") == 0) || m->has.stored == 0;
-}
-
 bool
 bifang_single_follow_name(BifangMirrorSet *set)
 {
@@ -212,9 +199,7 @@ bifang_single_follow_name(BifangMirrorSet *set)
 	const BfSourceShape *shape = bifang_mirror_shape(m);
 	Oid named;
 
-	if (m->follows == NULL)
-		m->follows = seems_of_third_release(m) ? BIFANG_FOLLOWS_TABLE : BIFANG_FOLLOWS_NAME;
-	if (strcmp(m->follows, BIFANG_FOLLOWS_NAME) != 0 || shape == NULL || shape->json == NULL)
+	if (shape == NULL || shape->json == NULL)
 		return false;
 	named = get_relname_relid(shape->name, get_namespace_oid(shape->schema, true));
 	if (named == m->source || (get_rel_relkind(named) != RELKIND_RELATION &&

@@ -1,8 +1,5 @@
 /*
  * pg/ingest/capture/singles.h: the rows of bifang.mirror, one for each single mirror.
- *
- * When another table takes the name of its source, a mirror follows either the name or its table.
- * Release 0.3 made mirrors of the second kind, and later releases make the first.
  */
 #ifndef BIFANG_PG_INGEST_CAPTURE_SINGLES_H
 #define BIFANG_PG_INGEST_CAPTURE_SINGLES_H
@@ -11,12 +8,8 @@
 
 #include "pg/ingest/capture/set.h"
 
-/*
- * Values of BifangMirror.follows: a mirror follows its source's name, or the table under any name.
- * That member is NULL in a row that 0.4 or 0.3 has stored.
- */
+/* The value of BifangMirror.follows. */
 #define BIFANG_FOLLOWS_NAME "name"
-#define BIFANG_FOLLOWS_TABLE "table"
 
 /* Returns the latest state (BifangMirrorSet *) of each mirror from bifang.create_mirror(). */
 extern List *bifang_singles(void);
@@ -28,8 +21,8 @@ extern void bifang_single_store(const BifangMirrorSet *set);
 /* Deletes the mirror's row of bifang.mirror, and drops its slot when the transaction commits. */
 extern void bifang_single_drop(const BifangMirrorSet *set);
 /*
- * Switches a mirror that follows its source's name to the table that has taken that name. Returns
- * true if the source has changed; the mirror then needs a new copy.
+ * Switches a mirror to the table that has taken its source's name. Returns true if the source has
+ * changed; the mirror then needs a new copy.
  */
 extern bool bifang_single_follow_name(BifangMirrorSet *set);
 

@@ -96,6 +96,7 @@ adopt_set(BifangMirrorSet *set, bool is_upgraded, bool force)
 				 "Otherwise remove the cause, and call bifang.adopt() again.")));
 		bifang_set_disown(set);
 	}
+	bifang_set_migrate(set);
 	set->digest = set->error = NULL;
 	bifang_set_store(set);
 }

@@ -48,7 +48,7 @@ PG_FUNCTION_INFO_V1(bifang_on_mirror_command);
 
 /* Returns the type without its enum or domains, if `object` is one of them or their extension. */
 static bool
-without_type(const BifangMirrorSet *set, Form_pg_attribute att, ObjectAddress object,
+without_type(Form_pg_attribute att, ObjectAddress object,
 			 BifangColumnType *out)
 {
 	BfSourceColumn c = {
@@ -72,7 +72,7 @@ without_type(const BifangMirrorSet *set, Form_pg_attribute att, ObjectAddress ob
 	}
 	if (found && c.n_dims > 0)
 		c.n_dims = Max(bifang_column_dimensions(att, bifang_work_snapshot()), 1);
-	*out = bifang_builtin_type(set, &c);
+	*out = bifang_builtin_type(&c);
 	/* Only a domain is in the way. */
 	if (object.classId == TypeRelationId && get_typtype(object.objectId) == TYPTYPE_DOMAIN &&
 		(type_is_enum(c.base) || OidIsValid(getExtensionOfObject(TypeRelationId, c.base))))
@@ -194,8 +194,7 @@ static void
 release_in(const BifangMirrorSet *set, BifangMirror *m, ObjectAddress object, const Node *command)
 {
 	BifangPlan plan = {.alters = true, .types_go = object.classId == ExtensionRelationId};
-	const bool follows = !IsA(command, AlterDomainStmt) &&
-						 bifang_set_rules(set)->keeps_definition && set->release != BF_MIRRORS_0_4;
+	const bool follows = !IsA(command, AlterDomainStmt) && bifang_set_rules(set)->keeps_definition;
 	HeapTuple tuple;
 
 	for (AttrNumber attnum = 1; (tuple = SearchSysCacheCopy2(ATTNUM, ObjectIdGetDatum(m->target),
@@ -208,7 +207,7 @@ release_in(const BifangMirrorSet *set, BifangMirror *m, ObjectAddress object, co
 		BifangColumnType type;
 
 		if (att->attisdropped || att->attgenerated != '\0' ||
-			!without_type(set, att, object, &type))
+			!without_type(att, object, &type))
 			continue;
 		source = follows ? source_of(m, att) : NULL;
 		if (cascades(command) && m->has.fields != NIL &&

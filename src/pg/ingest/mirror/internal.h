@@ -160,6 +160,12 @@ extern void bifang_members_check_targets(BifangMirrorSet *set);
  */
 extern void bifang_members_take_over(BifangMirrorSet *set, const BifangSourceTable *t);
 
+/*
+ * Gives a schema's set of an earlier release today's rules, and names the mirrors whose types
+ * change. The caller stores the set. See migration.c.
+ */
+extern void bifang_set_migrate(BifangMirrorSet *set);
+
 /* Excluded tables and columns. See exclude.c. */
 
 /* True if an exclude pattern matches the column, or the whole table if `column` is NULL. */
@@ -386,6 +392,8 @@ extern void bifang_types_warn(const BifangMirrorSet *set, const BfSourceColumn *
  * copies may then have to be created or altered.
  */
 extern bool bifang_types_may_change(const BifangMirrorSet *set, const BfSourceShape *shape);
+/* True if Iceberg has a type of its own for this one, which can be part of a key if `is_key`. */
+extern bool bifang_type_is_native(BifangColumnType type, bool is_key);
 /* True if the column has a user-defined range or composite type. */
 extern bool bifang_type_is_range_or_composite(const BfSourceColumn *c);
 /* Chooses the mirror's type for a source column. `had` is its type so far, or InvalidOid. */
@@ -394,7 +402,7 @@ bifang_mirror_type(const BifangMirrorSet *set, const BfSourceColumn *c, bool is_
 /*
  * Returns a built-in substitute for a local column's type, when the mirror's use of it blocks DDL.
  */
-extern BifangColumnType bifang_builtin_type(const BifangMirrorSet *set, const BfSourceColumn *c);
+extern BifangColumnType bifang_builtin_type(const BfSourceColumn *c);
 /* True if `typid` is the type of the stored source column `old`, even if a restore changed OIDs. */
 extern bool bifang_type_was_of_source(const BifangMirror *m, const BfSourceColumn *old, Oid typid);
 /* Returns the element type of an array type, and any other type unchanged. */

@@ -47,7 +47,7 @@ is_same_type(const Planning *p, BifangColumnType a, BifangColumnType b)
 	return a.typid == b.typid && a.typmod == b.typmod && a.is_literal == b.is_literal &&
 		   (p->keeps_definition ||
 			(Max(a.n_dims, 1) == Max(b.n_dims, 1) &&
-			 (a.collation == b.collation || p->set->release == BF_MIRRORS_0_4)));
+			 a.collation == b.collation));
 }
 
 /* Has the source another collation now, while a single mirror has the former one? A restore keeps
@@ -58,7 +58,7 @@ follows_collation(const Planning *p, BifangColumnType had, const BfSourceColumn 
 {
 	const Oid own = OidIsValid(had.collation) ? had.collation : get_typcollation(had.typid);
 
-	return p->keeps_definition && p->set->release != BF_MIRRORS_0_4 && old != NULL &&
+	return p->keeps_definition && old != NULL &&
 		   own != c->collation &&
 		   (own == old->collation || (own >= FirstGenbkiObjectId && old->collated.provider != 0 &&
 									  strcmp(get_collation_name(own), old->collated.name) == 0));
@@ -70,7 +70,7 @@ static bool
 had_no_choice(const Planning *p, BifangColumnType had, const BfSourceColumn *old,
 			  const BfSourceColumn *c)
 {
-	if (p->set->release == BF_MIRRORS_0_4 || had.typid != TEXTOID || old == NULL)
+	if (had.typid != TEXTOID || old == NULL)
 		return false;
 	if (old->typid < FirstGenbkiObjectId)
 		return bifang_mirror_type(p->set, old, false, InvalidOid).typid == TEXTOID;
@@ -113,14 +113,13 @@ plan_type(const Planning *p, BifangPlannedColumn *column)
 	BifangColumnType wanted;
 
 	p->plan->needs_copy |= old != NULL && old->typid != c->typid;
-	if (former != NULL && p->set->release != BF_MIRRORS_0_4)
+	if (former != NULL)
 		old = former;
 	if (p->keeps_definition && column->attnum != 0 && !had_no_choice(p, had, old, c) &&
 		(old == NULL || !bifang_type_was_of_source(p->mirror, old, had.typid) ||
 		 had.typmod != old->typmod) &&
-		(p->set->release == BF_MIRRORS_0_4 ||
-		 !bf_column_leaves_base(old, c, bifang_element_of(had.typid), had.typmod,
-								type_is_array(had.typid), follows_collation(p, had, old, c))))
+		!bf_column_leaves_base(old, c, bifang_element_of(had.typid), had.typmod,
+								type_is_array(had.typid), follows_collation(p, had, old, c)))
 	{
 		if (p->old != NULL && has_new_source(former, c, had) &&
 			(had.typid != c->typid || had.typmod != c->typmod))

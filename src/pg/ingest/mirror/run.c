@@ -68,8 +68,7 @@ bifang_run(BifangRun *r, void (*work)(BifangRun *r))
 			 errhint("Call bifang.mirror_schema() again as the role that is to own the mirrors.")));
 	before = bifang_become_role(r->set->owner);
 	bifang_capture_fix_settings();
-	if (r->set->release != BF_MIRRORS_0_4)
-		bifang_capture_set("lc_monetary", "C");
+	bifang_capture_set("lc_monetary", "C");
 	if (client_min_messages < WARNING && client_min_messages >= NOTICE &&
 		bifang_set_rules(r->set)->reports_mirrors)
 		bifang_capture_set("client_min_messages", "warning");

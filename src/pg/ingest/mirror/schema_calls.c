@@ -42,7 +42,6 @@
 #include "pg/table/owner/lease.h"
 
 PG_FUNCTION_INFO_V1(bifang_ingest_schema);
-PG_FUNCTION_INFO_V1(bifang_upgrade_mirror_schema);
 PG_FUNCTION_INFO_V1(bifang_drop_mirror_schema);
 
 #define LOOK_MS 50
@@ -336,7 +335,7 @@ bifang_mirror_define_schema(FunctionCallInfo fcinfo)
 	if (set == NULL)
 	{
 		set = palloc0(sizeof *set);
-		set->release = bifang_mirror_release();
+		set->rules = BIFANG_MIRROR_RULES;
 	}
 	else if (!is_ours && !bifang_set_is_local(set) && PG_ARGISNULL(ARG_SOURCE))
 		ereport(ERROR, (errcode(ERRCODE_NULL_VALUE_NOT_ALLOWED),
@@ -349,6 +348,7 @@ bifang_mirror_define_schema(FunctionCallInfo fcinfo)
 																 DatumGetJsonbP(asked.options)));
 	former = set->asked.options != 0 ? bifang_set_options(set) : NIL;
 	set->schema = schema;
+	bifang_set_migrate(set);
 	set->asked = asked;
 	if (!is_ours || !SearchSysCacheExists1(AUTHOID, ObjectIdGetDatum(set->owner)) ||
 		!has_privs_of_role(GetUserId(), set->owner))
@@ -364,24 +364,6 @@ bifang_mirror_define_schema(FunctionCallInfo fcinfo)
 	bifang_set_store(set);
 	bifang_changed_note(BIFANG_CHANGED_LIST);
 	return schema;
-}
-
-/* The next round finds that columns want other types, and that tables no longer need FULL. */
-Datum
-bifang_upgrade_mirror_schema(PG_FUNCTION_ARGS)
-{
-	BifangMirrorSet *set;
-
-	PreventCommandIfReadOnly("bifang.upgrade_mirror_schema()");
-	set = bifang_set_take(get_namespace_oid(NameStr(*PG_GETARG_NAME(0)), false));
-	if (set->release == bifang_mirror_release())
-		PG_RETURN_VOID();
-	set->release = bifang_mirror_release();
-	set->digest = NULL;
-	bifang_copies_cancel(set);
-	change_mirrors(set, NIL);
-	bifang_set_store(set);
-	PG_RETURN_VOID();
 }
 
 /* ---- ingesting ---- */

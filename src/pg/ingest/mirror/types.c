@@ -32,6 +32,12 @@
 #include "pg/server/spi.h"
 #include "pg/server/sql.h"
 
+static bool
+copies_types(const BifangMirrorSet *set)
+{
+	return !bifang_set_rules(set)->keeps_definition;
+}
+
 /* ---- collations ---- */
 
 static const BfSourceCollation *
@@ -99,7 +105,7 @@ create_collation(Oid schema, const BfSourceColumn *column)
 void
 bifang_types_warn(const BifangMirrorSet *set, const BfSourceColumn *c)
 {
-	if (bf_set_copies_types(bifang_set_rules(set), set->release) && !c->own_type.is_enum &&
+	if (copies_types(set) && !c->own_type.is_enum &&
 		c->own_type.extension[0] != '\0' &&
 		bifang_element_of(bifang_mirror_type(set, c, false, InvalidOid).typid) == TEXTOID)
 		ereport(
@@ -108,7 +114,7 @@ bifang_types_warn(const BifangMirrorSet *set, const BfSourceColumn *c)
 			 errhint("Create extension %s in this database, give the mirrors' owner USAGE on "
 					 "its schema, and call bifang.mirror_schema() again.",
 					 c->own_type.extension)));
-	if (!bf_set_copies_types(bifang_set_rules(set), set->release) || c->collated.provider == 0)
+	if (!copies_types(set) || c->collated.provider == 0)
 		return;
 	if (!OidIsValid(find_collation(set->schema, &c->collated)))
 		ereport(
@@ -126,10 +132,10 @@ bifang_types_warn(const BifangMirrorSet *set, const BfSourceColumn *c)
 				 "citext uses the database's locale. Create this database with the source's.")));
 }
 
-/* ---- the types of release 0.4 ---- */
+/* ---- the source's types ---- */
 
-static bool
-is_native(BifangColumnType type, bool is_key)
+bool
+bifang_type_is_native(BifangColumnType type, bool is_key)
 {
 	BfField *field = bifang_fields_new(1);
 	int32 typmod = type.typmod;
@@ -160,27 +166,16 @@ as_text(const BfSourceColumn *c, bool is_key)
 }
 
 static BifangColumnType
-portable_type(const BfSourceColumn *c, bool is_key)
-{
-	const bool is_builtin = c->base < FirstGenbkiObjectId && get_typtype(c->base) == TYPTYPE_BASE;
-	const BifangColumnType type = with_base(c, is_builtin ? c->base : InvalidOid);
-
-	return OidIsValid(type.typid) && is_native(type, is_key) ? type : as_text(c, is_key);
-}
-
-static BifangColumnType
 declared_type(const BfSourceColumn *c, bool is_key)
 {
 	BifangColumnType type = {c->typid, c->typmod, c->n_dims};
 
-	if (!is_native(type, is_key))
+	if (!bifang_type_is_native(type, is_key))
 		return (BifangColumnType){TEXTOID, -1};
 	if (c->collation != get_typcollation(c->typid) && get_collation_isdeterministic(c->collation))
 		type.collation = c->collation;
 	return type;
 }
-
-/* ---- the source's types ---- */
 
 /* The type $1 of the extension $2, if the role $3 may use it. */
 #define EXTENSION_TYPE_SQL                                                                     \
@@ -253,8 +248,6 @@ bifang_mirror_type(const BifangMirrorSet *set, const BfSourceColumn *c, bool is_
 	const bool is_single = bifang_set_rules(set)->keeps_definition;
 	BifangColumnType type;
 
-	if (set->release == BF_MIRRORS_0_4)
-		return is_single ? declared_type(c, is_key) : portable_type(c, is_key);
 	/* A range or a composite type would keep commands from the types that it is made of. */
 	if (is_single && bifang_type_is_range_or_composite(c))
 		return declared_type(c, is_key);
@@ -271,12 +264,10 @@ bifang_mirror_type(const BifangMirrorSet *set, const BfSourceColumn *c, bool is_
 }
 
 BifangColumnType
-bifang_builtin_type(const BifangMirrorSet *set, const BfSourceColumn *c)
+bifang_builtin_type(const BfSourceColumn *c)
 {
 	BifangColumnType type = with_base(c, c->base < FirstGenbkiObjectId ? c->base : InvalidOid);
 
-	if (set->release == BF_MIRRORS_0_4)
-		return portable_type(c, false);
 	type = is_storable(type) ? type : as_text(c, false);
 	type.collation = type_is_collatable(type.typid) ? c->collation : InvalidOid;
 	return type;
@@ -310,7 +301,7 @@ bifang_types_provide(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json)
 	const BfSourceShape *now = bifang_shape_parse(json);
 	bool has_renamed = false;
 
-	for (int i = 0; bf_set_copies_types(bifang_set_rules(set), set->release) && i < now->n_columns;
+	for (int i = 0; copies_types(set) && i < now->n_columns;
 		 i++)
 	{
 		const BfSourceColumn *c = &now->columns[i];

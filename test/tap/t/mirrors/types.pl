@@ -732,28 +732,9 @@ sub letters
 			CREATE USER MAPPING FOR CURRENT_USER SERVER other OPTIONS (user 'app'); SELECT bifang.mirror_schema('shop', 'other', 'lake', 'other'); SELECT bifang.ingest_schema('other')});
 		gives(sql('SELECT upper(n) = n, upper(n) <> n FROM other.names'), $source->safe_psql('other', 'SELECT upper(n) = n, upper(n) <> n FROM shop.names'), "and the letters of the source's locale");
 		like(warnings_of('other.names'), qr/"folded".*may\ ignore\ case/x, 'or a warning for citext, which has those of the database');
-		sql(q{DROP SCHEMA other CASCADE; SELECT bifang.mirror_schema('shop', 'other', 'lake', 'other'); UPDATE bifang.schema_mirror SET rules = NULL WHERE target_schema = 'other';
-			SELECT bifang.ingest_schema('other'); SELECT bifang.upgrade_mirror_schema('other'); SELECT bifang.ingest_schema('other')});
-		like(warnings_of('other.names'), qr/"folded".*may\ ignore\ case/x, 'also after the upgrade of a set');
 		sql('DROP SCHEMA other CASCADE');
 	}
 	return;
-}
-
-sub old_rules
-{
-	my $types = q{SELECT string_agg(format_type(atttypid, NULL), ' ' ORDER BY attnum) FROM pg_attribute WHERE attrelid = 'copy.o'::regclass AND attnum > 0};
-	my $identity = q{SELECT relreplident FROM pg_class WHERE oid = 'shop.o'::regclass};
-
-	sql("DROP SCHEMA copy CASCADE; SELECT FROM bifang.mirror_schema($arguments); UPDATE bifang.schema_mirror SET rules = NULL");
-	app(q{CREATE TABLE o (id numeric PRIMARY KEY, took interval, p priority); INSERT INTO o VALUES (9, '9 days', 'low'), (10, '10 days', 'high')});
-	ingest();
-	sql(q{CREATE VIEW urgent AS SELECT id FROM o WHERE p IN ('medium', 'high') AND pg_typeof(id)::text <> 'x'});
-	gives(sql("SELECT FROM bifang.mirror_schema($arguments)") . ingest() . sql($types) . app($identity), '0text text text' . ($kind eq 'local' ? 'd' : 'f'), 'a set of 0.4 keeps its rules');
-	sql(q{SELECT bifang.upgrade_mirror_schema('copy')});
-	ingest();
-	gives(sql($types) . app($identity) . troubles_of_mirrors() . sql('TABLE urgent'), 'numeric interval priorityd10', 'until it is upgraded, with its views');
-	return same('SELECT max(id), sum(took), max(p) FROM o', 'and gives the answers of its source');
 }
 
 for my $each (qw(local remote))
@@ -770,7 +751,7 @@ for my $each (qw(local remote))
 		CREATE TYPE priority AS ENUM ('low', 'medium', 'high'); CREATE DOMAIN span AS interval;
 		CREATE FUNCTION big(i int) RETURNS text IMMUTABLE LANGUAGE sql AS $$SELECT string_agg(md5(i || '/' || g), '') FROM generate_series(1, 150) g$$});
 	sql("SELECT FROM bifang.mirror_schema($arguments)");
-	$_->() for \&all_types, \&views, \&spellings, \&enums, \&renamed_labels, \&reused_names, \&open_writers, \&doubted_values, \&dimensions, \&locked_labels, \&last_labels, \&old_snapshots, \&old_readers, \&labels_during_copy, \&inner_labels, \&single_views, \&single_replaced_enum, \&single_replaced_types, \&single_replaced_columns, \&single, \&collations, \&letters, \&old_rules;
+	$_->() for \&all_types, \&views, \&spellings, \&enums, \&renamed_labels, \&reused_names, \&open_writers, \&doubted_values, \&dimensions, \&locked_labels, \&last_labels, \&old_snapshots, \&old_readers, \&labels_during_copy, \&inner_labels, \&single_views, \&single_replaced_enum, \&single_replaced_types, \&single_replaced_columns, \&single, \&collations, \&letters;
 	$_->quit for $here, $there;
 	$_->stop for $lake, $source == $lake ? () : $source;
 }

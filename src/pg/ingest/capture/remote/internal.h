@@ -50,7 +50,6 @@ typedef struct BifangRemoteSource
 	TimestampTz owned_at;  /* when the ownership of the slot was last verified */
 	bool owns_publication;
 	bool wants_full;  /* all tables of our own publication get REPLICA IDENTITY FULL */
-	bool reads_money; /* the connections set lc_monetary to C */
 	bool is_standby;
 	BifangWire control;
 	BifangWire stream;

@@ -359,7 +359,7 @@ find_params(const BifangMirrorSet *set, BifangRemoteParams *params)
 					   GetForeignServer(o.serverid)->servername);
 	bifang_options_check_read(&o);
 	bifang_remote_params(&o, params);
-	return o.replica_identity == BF_REPLICA_FULL || set->release == BF_MIRRORS_0_4;
+	return o.replica_identity == BF_REPLICA_FULL;
 }
 
 static bool
@@ -403,7 +403,6 @@ bifang_remote_upstream(const BifangMirrorSet *set)
 		.schema = set->schema,
 		.asked = {.server = set->asked.server, .source_server = set->asked.source_server},
 		.holder = set->holder != NULL ? pstrdup(set->holder) : NULL};
-	s->reads_money = set->release != BF_MIRRORS_0_4;
 	namestrcpy(&s->slot, set->slot);
 	s->upstream.calls = &calls;
 	s->owns_publication = set->asked.publication == NULL;

@@ -118,8 +118,7 @@ open_connection(BifangWire *w)
 	w->conn = bifang_remote_connect(&p);
 	(void) PQsetnonblocking(w->conn, 1);
 	w->source->upstream.version = PQserverVersion(w->conn);
-	(void) bifang_wire_run(w, psprintf("%s%s", settings_sql(),
-									   w->source->reads_money ? "; SET lc_monetary = 'C'" : ""));
+	(void) bifang_wire_run(w, psprintf("%s; SET lc_monetary = 'C'", settings_sql()));
 }
 
 void
