@@ -9,6 +9,7 @@
 #include "catalog/namespace.h"
 #include "catalog/pg_class.h"
 #include "catalog/pg_type.h"
+#include "utils/acl.h"
 #include "utils/array.h"
 #include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
@@ -23,6 +24,7 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
+#include "pg/server/roles.h"
 
 typedef struct Row
 {
@@ -192,6 +194,17 @@ bifang_single_drop(const BifangMirrorSet *set)
 	bifang_slot_drop_at_commit(set->slot);
 }
 
+/* Any role that can create tables in the source's schema could take a name that is free. */
+static bool
+may_succeed(const BifangMirror *m, Oid table)
+{
+	const Oid owner = bifang_relation_owner(table);
+
+	return get_rel_name(m->source) == NULL || get_rel_name(m->target) == NULL ||
+		   has_privs_of_role(owner, bifang_relation_owner(m->source)) ||
+		   has_privs_of_role(owner, bifang_relation_owner(m->target));
+}
+
 bool
 bifang_single_follow_name(BifangMirrorSet *set)
 {
@@ -203,7 +216,8 @@ bifang_single_follow_name(BifangMirrorSet *set)
 		return false;
 	named = get_relname_relid(shape->name, get_namespace_oid(shape->schema, true));
 	if (named == m->source || (get_rel_relkind(named) != RELKIND_RELATION &&
-							   get_rel_relkind(named) != RELKIND_PARTITIONED_TABLE))
+							   get_rel_relkind(named) != RELKIND_PARTITIONED_TABLE) ||
+		!may_succeed(m, named))
 		return false;
 	bifang_mirror_warn_of_new_source(m, shape->name);
 	bifang_mirror_set_state(set, m, BIFANG_MIRROR_OUTDATED);

@@ -137,9 +137,9 @@ bifang_bounds_sql(const char *condition, const BfSourceShape *shape, Oid target)
 void
 bifang_bounds_delete(const char *condition, const BfSourceShape *shape, Oid target)
 {
-	(void) bifang_capture_execute(psprintf("DELETE FROM ONLY %s WHERE %s",
-										   bifang_qualified_name(target),
-										   bifang_bounds_sql(condition, shape, target)));
+	(void) bifang_mirror_change(&(BifangSpiQuery){
+		.sql = psprintf("DELETE FROM ONLY %s WHERE %s", bifang_qualified_name(target),
+						bifang_bounds_sql(condition, shape, target))});
 }
 
 ExprState *

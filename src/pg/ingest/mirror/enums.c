@@ -1,5 +1,9 @@
 /*
  * pg/ingest/mirror/enums.c: the copies of a source's enums; see types.c.
+ *
+ * Other roles may create types in the mirrors' schema, with any name and comment, and a type's
+ * owner can give it casts. So a type is a copy only if the mirrors' owner owns it. Its comment
+ * then says of which enum.
  */
 #include "pg/ingest/mirror/internal.h"
 
@@ -13,6 +17,7 @@
 #include "catalog/pg_type.h"
 #include "commands/comment.h"
 #include "commands/defrem.h"
+#include "miscadmin.h"
 #include "storage/lmgr.h"
 #include "utils/builtins.h"
 #include "utils/catcache.h"
@@ -77,46 +82,61 @@ fit_of(Oid typid, BfSourceTexts labels)
 	return fit;
 }
 
-bool
-bifang_enum_is_copy(Oid typid)
+static bool
+is_owned(Oid typid, Oid owner)
 {
-	const char *comment = type_is_enum(typid) ? GetComment(typid, TypeRelationId, 0) : NULL;
+	return bifang_is_same_role(
+		GetSysCacheOid1(TYPEOID, Anum_pg_type_typowner, ObjectIdGetDatum(typid)), owner);
+}
+
+bool
+bifang_enum_is_copy(Oid typid, Oid owner)
+{
+	const char *comment =
+		type_is_enum(typid) && is_owned(typid, owner) ? GetComment(typid, TypeRelationId, 0) : NULL;
 
 	return comment != NULL &&
 		   strncmp(comment, BF_OWN_TYPE_COMMENT, strlen(BF_OWN_TYPE_COMMENT)) == 0;
 }
 
 static bool
-is_copy_of(Oid typid, const BfSourceColumn *c)
+is_copy_of(const BifangMirrorSet *set, Oid typid, const BfSourceColumn *c)
 {
-	return bifang_enum_is_copy(typid) && bf_labels_are_of(GetComment(typid, TypeRelationId, 0), c);
+	return bifang_enum_is_copy(typid, set->owner) &&
+		   bf_labels_are_of(GetComment(typid, TypeRelationId, 0), c);
 }
 
-/* The source's name, unless a type of somebody else has that. */
+/* The source's name, or else the first of bifang_<name>, bifang_<name>_2 and so on that no other
+ * type has. */
 static const char *
-name_of_copy(Oid schema, const BfSourceType *type)
+name_of_copy(const BifangMirrorSet *set, const BfSourceType *type)
 {
-	const Oid other = type_named(schema, type->name);
+	const char *name = type->name;
 
-	return !OidIsValid(other) || bifang_enum_is_copy(other)
-			   ? type->name
-			   : makeObjectName("bifang", type->name, NULL);
+	for (int n = 1;; n++)
+	{
+		const Oid other = type_named(set->schema, name);
+
+		if (!OidIsValid(other) || bifang_enum_is_copy(other, set->owner))
+			return name;
+		name = makeObjectName("bifang", type->name, n > 1 ? psprintf("%d", n) : NULL);
+	}
 }
 
 Oid
-bifang_enum_named(Oid schema, const BfSourceType *type)
+bifang_enum_named(const BifangMirrorSet *set, const BfSourceType *type)
 {
-	return type_named(schema, name_of_copy(schema, type));
+	return type_named(set->schema, name_of_copy(set, type));
 }
 
 Oid
-bifang_enum_find(Oid schema, const BfSourceType *type, Oid had)
+bifang_enum_find(const BifangMirrorSet *set, const BfSourceType *type, Oid had)
 {
-	const Oid named = bifang_enum_named(schema, type);
+	const Oid named = bifang_enum_named(set, type);
 
-	return fit_of(named, type->labels) == FIT_ALL ? named
-		   : fit_of(had, type->labels) == FIT_ALL ? had
-												  : InvalidOid;
+	if (fit_of(named, type->labels) == FIT_ALL)
+		return named;
+	return fit_of(had, type->labels) == FIT_ALL && is_owned(had, set->owner) ? had : InvalidOid;
 }
 
 bool
@@ -233,12 +253,12 @@ warn_of_other_labels(Oid typid, const BfSourceColumn *c, bool is_restored)
 }
 
 static void
-warn_of_lost_comment(Oid typid)
+warn_of_lost_comment(Oid typid, Oid owner)
 {
-	if (type_is_enum(typid) && !bifang_enum_is_copy(typid) &&
+	if (type_is_enum(typid) && !bifang_enum_is_copy(typid, owner) &&
 		bifang_columns_of_type(typid, bifang_is_mirror) != NIL)
 		ereport(WARNING,
-				(errmsg("mirrors leave enum %s, which lacks the comment of a copy",
+				(errmsg("mirrors leave enum %s, which lacks the owner or the comment of a copy",
 						format_type_be(typid)),
 				 errhint("The mirrors of dropped tables keep it, and get no renamed labels.")));
 }
@@ -258,7 +278,7 @@ add_labels(Oid typid, BfSourceTexts labels)
  * rollback. Mirrors store the text, and need it at once. So the server's list of such labels is put
  * back as it was. */
 bool
-bifang_enum_follow(Oid typid, const BfSourceColumn *c)
+bifang_enum_follow(const BifangMirrorSet *set, Oid typid, const BfSourceColumn *c)
 {
 	const Size bytes = EstimateUncommittedEnumsSpace();
 	void *uncommitted = palloc(bytes);
@@ -266,7 +286,7 @@ bifang_enum_follow(Oid typid, const BfSourceColumn *c)
 
 	SerializeUncommittedEnums(uncommitted, bytes);
 	LockDatabaseObject(TypeRelationId, typid, 0, ExclusiveLock);
-	has_renamed = is_copy_of(typid, c) && rename_labels(typid, c);
+	has_renamed = is_copy_of(set, typid, c) && rename_labels(typid, c);
 	if (fit_of(typid, c->own_type.labels) == FIT_SOME)
 		add_labels(typid, c->own_type.labels);
 	AtEOXact_Enum();
@@ -279,21 +299,21 @@ bifang_enum_make_room(Oid schema, const char *name)
 {
 	const Oid typid = type_named(schema, name);
 
-	if (bifang_enum_is_copy(typid))
+	if (bifang_enum_is_copy(typid, GetUserId()))
 		alter(typid, psprintf("RENAME TO bifang_replaced_%u", typid));
 }
 
 /* The copy of an enum that has got another name, or InvalidOid. A copy that was put aside has
  * another order. One from before a restore may have the OIDs of another enum. */
 static Oid
-renamed_copy(Oid schema, const BfSourceColumn *c, Oid had)
+renamed_copy(const BifangMirrorSet *set, const BfSourceColumn *c, Oid had)
 {
-	if (is_copy_of(had, c))
+	if (is_copy_of(set, had, c))
 		return had;
 	bifang_foreach (const FormData_pg_depend, d,
-					bifang_system_dependents(NamespaceRelationId, schema))
+					bifang_system_dependents(NamespaceRelationId, set->schema))
 	{
-		if (d->classid != TypeRelationId || !is_copy_of(d->objid, c))
+		if (d->classid != TypeRelationId || !is_copy_of(set, d->objid, c))
 			continue;
 		if (bf_labels_keep_a_name(GetComment(d->objid, TypeRelationId, 0), c) &&
 			fit_of(d->objid, c->own_type.labels) != FIT_NONE)
@@ -304,33 +324,32 @@ renamed_copy(Oid schema, const BfSourceColumn *c, Oid had)
 }
 
 bool
-bifang_enum_provide(Oid schema, const BfSourceColumn *c, Oid had, bool is_restored)
+bifang_enum_provide(const BifangMirrorSet *set, const BfSourceColumn *c, Oid had, bool is_restored)
 {
 	const BfSourceType *type = &c->own_type;
-	const char *name = name_of_copy(schema, type);
-	Oid typid = type_named(schema, name);
-	bool has_renamed;
+	const char *name = name_of_copy(set, type);
+	Oid typid = type_named(set->schema, name);
+	bool has_renamed = false;
 
-	if (!OidIsValid(typid) && OidIsValid(typid = renamed_copy(schema, c, had)))
+	if (!OidIsValid(typid) && OidIsValid(typid = renamed_copy(set, c, had)))
 		alter(typid, psprintf("RENAME TO %s", quote_identifier(name)));
-	if (bifang_enum_is_copy(typid) &&
-		strcmp(GetComment(typid, TypeRelationId, 0), BIFANG_TEXT(bf_labels_comment, c)) == 0 &&
-		fit_of(typid, type->labels) == FIT_ALL)
-		return false;
-	if (bifang_enum_is_copy(typid) && !is_copy_of(typid, c))
-		warn_of_other_labels(typid, c, is_restored);
-	has_renamed = bifang_enum_is_copy(typid) && bifang_enum_follow(typid, c);
+	if (OidIsValid(typid))
+	{
+		if (strcmp(GetComment(typid, TypeRelationId, 0), BIFANG_TEXT(bf_labels_comment, c)) == 0 &&
+			fit_of(typid, type->labels) == FIT_ALL)
+			return false;
+		if (!is_copy_of(set, typid, c))
+			warn_of_other_labels(typid, c, is_restored);
+		has_renamed = bifang_enum_follow(set, typid, c);
+	}
 	if (fit_of(typid, type->labels) != FIT_ALL)
 	{
-		warn_of_lost_comment(type_named(schema, type->name));
-		bifang_enum_make_room(schema, name);
+		warn_of_lost_comment(type_named(set->schema, type->name), set->owner);
+		bifang_enum_make_room(set->schema, name);
 		(void) bifang_capture_execute(BIFANG_TEXT(
-			bf_labels_create_sql,
-			quote_qualified_identifier(get_namespace_name(schema), name_of_copy(schema, type)),
+			bf_labels_create_sql, quote_qualified_identifier(get_namespace_name(set->schema), name),
 			type->labels));
 	}
-	else if (!bifang_enum_is_copy(typid))
-		return false;
-	note_labels(type_named(schema, name), c);
+	note_labels(type_named(set->schema, name), c);
 	return has_renamed;
 }

@@ -248,7 +248,7 @@ delete_equal_rows(const Applying *a, const List *rows)
 		(void) accumArrayResult(texts, CStringGetTextDatum(removed->text), false, TEXTOID,
 								CurrentMemoryContext);
 	arguments[0] = makeArrayResult(texts, CurrentMemoryContext);
-	deleted = bifang_spi_run(
+	deleted = bifang_mirror_change(
 		&(BifangSpiQuery){.sql = sql, .n_args = 2, .types = types, .args = arguments});
 	for (uint64 i = 0; i < deleted.n; i++)
 	{

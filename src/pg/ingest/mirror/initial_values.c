@@ -77,6 +77,6 @@ bifang_initial_values_write(const BifangRun *r, const BifangPlan *p, Oid relid)
 		}
 	update.sql = sql.data;
 	if (update.n_args > 0)
-		(void) bifang_spi_run(&update);
+		(void) bifang_mirror_change(&update);
 	return update.n_args > 0;
 }

@@ -18,6 +18,7 @@
 #include "pg/ingest/capture/set.h"
 #include "pg/ingest/capture/state.h"
 #include "pg/ingest/mirror/run.h"
+#include "pg/server/spi.h"
 
 /* Partition bounds as conditions on a mirror's rows. See bounds.c. */
 
@@ -140,6 +141,14 @@ extern void bifang_mirror_work(const BifangRun *r, Oid target, void (*work)(void
  */
 extern ErrorData *
 bifang_mirror_attempt(const BifangRun *r, Oid target, void (*work)(void *arg), void *arg);
+
+/* True if each role has the privileges of the other, as two superusers have. */
+extern bool bifang_is_same_role(Oid role, Oid other);
+/*
+ * Runs a statement that changes a mirror's rows. Like logical replication, it fires no ordinary
+ * trigger or rule: any role with the privilege TRIGGER could run code as the mirror's owner.
+ */
+extern BifangSpiRows bifang_mirror_change(const BifangSpiQuery *query);
 
 /* Matching a set's mirrors to the source's tables. See members.c. */
 
@@ -412,26 +421,27 @@ extern Oid bifang_type_family(Oid typid);
 
 /* Local copies of the source's enums. See enums.c. */
 
-extern bool bifang_enum_is_copy(Oid typid);
+/* True if the type is the copy of some enum, which mirrors of that owner keep up to date. */
+extern bool bifang_enum_is_copy(Oid typid, Oid owner);
 /* Returns the schema's type that has the name meant for the enum's local copy, or InvalidOid. */
-extern Oid bifang_enum_named(Oid schema, const BfSourceType *type);
+extern Oid bifang_enum_named(const BifangMirrorSet *set, const BfSourceType *type);
 /*
  * Returns a local enum with all labels of the source's: the schema's copy, or else the type `had`.
  * Returns InvalidOid if neither fits.
  */
-extern Oid bifang_enum_find(Oid schema, const BfSourceType *type, Oid had);
+extern Oid bifang_enum_find(const BifangMirrorSet *set, const BfSourceType *type, Oid had);
 /*
  * Creates or updates the schema's copy of the column's enum. `had` is the local type used so far,
  * or InvalidOid. Returns whether a label was renamed.
  */
-extern bool bifang_enum_provide(Oid schema, const BfSourceColumn *c, Oid had, bool is_restored);
+extern bool bifang_enum_provide(const BifangMirrorSet *set, const BfSourceColumn *c, Oid had, bool is_restored);
 /* True if the source has passed the name of one of the table's enum labels to another label. */
 extern bool bifang_labels_are_reused(const BifangRun *r, const BfSourceShape *shape);
 extern void bifang_enum_rename_label(Oid typid, const char *from, const char *to);
 /* Frees `name` in the schema, by renaming the local copy of an enum that has this name. */
 extern void bifang_enum_make_room(Oid schema, const char *name);
 /* Updates a local enum's labels to match the source column's. Returns whether one was renamed. */
-extern bool bifang_enum_follow(Oid typid, const BfSourceColumn *c);
+extern bool bifang_enum_follow(const BifangMirrorSet *set, Oid typid, const BfSourceColumn *c);
 
 /* Renaming enum labels in stored rows. See relabel.c. */
 

@@ -4,13 +4,18 @@
 #include "pg/ingest/mirror/target.h"
 
 #include "access/table.h"
+#include "access/transam.h"
 #include "catalog/objectaddress.h"
+#include "catalog/pg_cast.h"
+#include "catalog/pg_type.h"
 #include "commands/comment.h"
 #include "miscadmin.h"
+#include "utils/acl.h"
 #include "utils/builtins.h"
 #include "utils/inval.h"
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
+#include "utils/syscache.h"
 #include "utils/timestamp.h"
 #include "utils/tuplestore.h"
 
@@ -25,6 +30,7 @@
 #include "pg/maintain/lag.h"
 #include "pg/maintain/optimize/optimize.h"
 #include "pg/server/attempt.h"
+#include "pg/server/cache.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
@@ -44,6 +50,24 @@ note_relabeled(Oid target)
 	bifang_amend_all(target, "RENAME VALUE", &(BifangAmendment){.write = write_note});
 }
 
+/* The statement casts the column, and a mirror can have another owner than its enum. */
+static void
+check_casts(Oid target, Oid typid)
+{
+	bifang_foreach (const FormData_pg_cast, cast,
+					bifang_system_rows(CastRelationId, InvalidOid, InvalidAttrNumber, InvalidOid))
+		if ((bifang_element_of(cast->castsource) == typid ||
+			 bifang_element_of(cast->casttarget) == typid) &&
+			!has_privs_of_role(
+				GetSysCacheOid1(TYPEOID, Anum_pg_type_typowner, ObjectIdGetDatum(typid)),
+				bifang_relation_owner(target)))
+			ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
+							errmsg("cannot rename a label in mirror \"%s\", because another role's "
+								   "type %s has a cast",
+								   get_rel_name(target), format_type_be(typid)),
+							errhint("Give the mirror and the type the same owner.")));
+}
+
 void
 bifang_enum_relabel(Oid target, AttrNumber attnum, const BfSourceColumn *old,
 					const BfSourceColumn *now)
@@ -52,11 +76,16 @@ bifang_enum_relabel(Oid target, AttrNumber attnum, const BfSourceColumn *old,
 		bifang_qualified_name(target), quote_identifier(get_attname(target, attnum, false)),
 		format_type_be_qualified(get_atttype(target, attnum)), bifang_written_columns(target)};
 	const char *sql = BIFANG_TEXT(bf_labels_update_sql, old, now, &at);
-	const BifangIdentitySwitch before = bifang_become_owner(target);
+	const Oid element = bifang_element_of(get_atttype(target, attnum));
+	BifangIdentitySwitch before;
 
-	if (sql[0] != '\0')
-		(void) bifang_capture_execute(sql);
-	if (sql[0] != '\0' && bifang_enum_is_copy(bifang_element_of(get_atttype(target, attnum))))
+	if (sql[0] == '\0')
+		return;
+	if (element >= FirstNormalObjectId)
+		check_casts(target, element);
+	before = bifang_become_owner(target);
+	(void) bifang_mirror_change(&(BifangSpiQuery){.sql = sql});
+	if (type_is_enum(element))
 		note_relabeled(target);
 	bifang_become_again(before);
 }
@@ -134,15 +163,16 @@ typedef struct Relabeling
 /* A column of the enum that the type of `old` is a copy of, or NULL. After a restore, the OIDs in
  * the comment may be those of another enum. */
 static const BfSourceColumn *
-original_of(const BifangMirror *m, const BfSourceColumn *old, Oid typid, const List *shapes)
+original_of(const Relabeling *x, const BfSourceColumn *old, Oid typid)
 {
-	const char *comment = bifang_enum_is_copy(typid) ? GetComment(typid, TypeRelationId, 0) : NULL;
+	const BifangMirrorSet *set = x->run->set;
+	const char *comment = bifang_enum_is_copy(typid, set->owner) ? GetComment(typid, TypeRelationId, 0) : NULL;
 
-	bifang_foreach (const BfSourceShape, shape, comment != NULL ? shapes : NIL)
+	bifang_foreach (const BfSourceShape, shape, comment != NULL ? x->shapes : NIL)
 		for (const BfSourceColumn *c = shape->columns; c < shape->columns + shape->n_columns; c++)
 			if (bf_labels_are_of(comment, c) &&
-				(!m->has.by_names || bf_labels_share_a_part(old, c) ||
-				 bifang_enum_named(m->schema, &c->own_type) == typid))
+				(!x->mirror->has.by_names || bf_labels_share_a_part(old, c) ||
+				 bifang_enum_named(set, &c->own_type) == typid))
 				return c;
 	return NULL;
 }
@@ -155,7 +185,7 @@ target_of(const BifangMirror *m, const BfSourceColumn *c)
 
 /* Do the mirror's views have a new label that its rows lack? */
 static bool
-is_split(BifangMirror *m)
+is_split(const BifangMirrorSet *set, BifangMirror *m)
 {
 	const BfSourceShape *shape = bifang_mirror_shape(m);
 
@@ -163,7 +193,7 @@ is_split(BifangMirror *m)
 	{
 		const Oid typid = bifang_element_of(get_atttype(m->target, target_of(m, c)));
 
-		if (bifang_enum_is_copy(typid) &&
+		if (bifang_enum_is_copy(typid, set->owner) &&
 			bf_labels_are_newer(GetComment(typid, TypeRelationId, 0), c))
 			return true;
 	}
@@ -184,14 +214,14 @@ relabel_mirror(void *arg)
 		const AttrNumber attnum = target_of(m, old);
 		const Oid typid = bifang_element_of(get_atttype(m->target, attnum));
 		const BfSourceColumn *now =
-			old->own_type.is_enum ? original_of(m, old, typid, x->shapes) : NULL;
+			old->own_type.is_enum ? original_of(x, old, typid) : NULL;
 
 		if (now == NULL || bf_labels_are_current(old, now))
 			continue;
 		/* The copier may be replacing the rows already. */
 		if (m->state == BIFANG_MIRROR_COPYING || x->run->runner == BIFANG_RUNNER_FOLLOWER)
 			bifang_capture_set("lock_timeout", "100ms");
-		(void) bifang_enum_follow(typid, now);
+		(void) bifang_enum_follow(x->run->set, typid, now);
 		bifang_target_lock(x->run, list_make1_oid(m->target), RowExclusiveLock);
 		bifang_enum_relabel(m->target, attnum, old, now);
 		stored = bifang_shape_with(stored, i, "row_facts", BIFANG_TEXT(bf_labels_json, now));
@@ -251,7 +281,7 @@ bifang_enums_relabel_idle(const BifangRun *r, bool is_same)
 	{
 		const ErrorData *error = try_mirror(&x, m, false);
 
-		if (error != NULL && is_split(m))
+		if (error != NULL && is_split(r->set, m))
 			ereport(ERROR,
 					(errcode(error->sqlerrcode),
 					 errmsg("mirror \"%s\" is locked, so its rows cannot get a renamed label",

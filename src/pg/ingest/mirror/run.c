@@ -4,6 +4,7 @@
  */
 #include "pg/ingest/mirror/run.h"
 
+#include "utils/acl.h"
 #include "utils/guc.h"
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
@@ -96,6 +97,24 @@ bifang_run(BifangRun *r, void (*work)(BifangRun *r))
 	if (!keeps)
 		bifang_run_disconnect(r, false);
 	bifang_become_again(before);
+}
+
+bool
+bifang_is_same_role(Oid role, Oid other)
+{
+	return OidIsValid(role) && has_privs_of_role(role, other) && has_privs_of_role(other, role);
+}
+
+BifangSpiRows
+bifang_mirror_change(const BifangSpiQuery *query)
+{
+	const int level = NewGUCNestLevel();
+	BifangSpiRows rows;
+
+	bifang_capture_set("session_replication_role", "replica");
+	rows = bifang_spi_run(query);
+	AtEOXact_GUC(true, level);
+	return rows;
 }
 
 void

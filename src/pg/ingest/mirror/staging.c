@@ -6,6 +6,7 @@
 #include "access/table.h"
 #include "catalog/pg_class.h"
 #include "miscadmin.h"
+#include "utils/acl.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
@@ -254,11 +255,12 @@ drop(void *staging)
 
 /* A dump has the staging tables, but not their rows. */
 static void
-drop_restored(const BifangMirror *m)
+drop_restored(const BifangMirrorSet *set, const BifangMirror *m)
 {
 	BifangStaging s = {get_relname_relid(name_for(m->source), m->schema), m->source};
 
 	if (m->state != BIFANG_MIRROR_COPYING && has_table(&s) &&
+		has_privs_of_role(set->owner, bifang_relation_owner(s.table)) &&
 		bifang_table_option(s.table, "read_only") != NULL &&
 		bifang_table_option(s.table, "worker") != NULL && !bifang_is_mirror(s.table))
 		(void) bifang_attempt(drop, &s);
@@ -269,7 +271,7 @@ bifang_staging_sweep(const BifangMirrorSet *set)
 {
 	bifang_foreach (const BifangMirror, m,
 					bifang_set_rules(set)->follows_schema ? set->mirrors : NIL)
-		drop_restored(m);
+		drop_restored(set, m);
 	bifang_foreach (BifangStaging, s, bifang_set_rules(set)->follows_schema ? all_stagings() : NIL)
 	{
 		bool counts = has_table(s) && get_rel_namespace(s->table) != set->schema;

@@ -5,13 +5,18 @@
 
 #include "access/table.h"
 #include "access/transam.h"
+#include "access/xact.h"
 #include "catalog/dependency.h"
 #include "catalog/pg_class.h"
 #include "commands/defrem.h"
+#include "commands/event_trigger.h"
+#include "commands/tablecmds.h"
 #include "foreign/foreign.h"
 #include "miscadmin.h"
+#include "parser/parser.h"
 #include "storage/lmgr.h"
 #include "storage/lock.h"
+#include "tcop/utility.h"
 #include "utils/builtins.h"
 #include "utils/guc.h"
 #include "utils/lsyscache.h"
@@ -236,18 +241,48 @@ hint_at_dependents(void *arg)
 				"follows.");
 }
 
+/* Any role's DROP DOMAIN leads here, in its own session. So the statement goes straight to the
+ * server's routine, and no event trigger runs with the rights of the mirror's owner. */
+static void
+alter_without_events(Oid relid, const char *action)
+{
+	const char *sql = psprintf("ALTER FOREIGN TABLE %s %s", bifang_qualified_name(relid), action);
+	Node *stmt = linitial_node(RawStmt, raw_parser(sql, RAW_PARSE_DEFAULT))->stmt;
+	PlannedStmt planned = {T_PlannedStmt, .commandType = CMD_UTILITY, .utilityStmt = stmt};
+	AlterTableUtilityContext context = {.pstmt = &planned, .queryString = sql, .relid = relid};
+
+	EventTriggerInhibitCommandCollection();
+	PG_TRY();
+	{
+		AlterTable((AlterTableStmt *) stmt, AccessExclusiveLock, &context);
+	}
+	PG_FINALLY();
+	{
+		EventTriggerUndoInhibitCommandCollection();
+	}
+	PG_END_TRY();
+	CommandCounterIncrement();
+}
+
+static void
+set_lake_type(Oid relid, AttrNumber attnum, const char *lake_type)
+{
+	bifang_add_column_option(relid, attnum, "lake_type", lake_type);
+	CommandCounterIncrement();
+}
+
 static void
 retype_column(Oid relid, const BifangPlannedColumn *c)
 {
-	const char *name = quote_identifier(c->name);
 	BifangColumnOptions had;
 
 	bifang_column_options_get(relid, c->attnum, &had);
 	if (had.lake_type != BF_LAKE_TYPE_USUAL)
-		alter(relid, psprintf("ALTER COLUMN %s OPTIONS (DROP lake_type)", name));
-	alter(relid, psprintf("ALTER COLUMN %s TYPE %s", name, type_sql(c->type, "")));
+		set_lake_type(relid, c->attnum, NULL);
+	alter_without_events(relid, psprintf("ALTER COLUMN %s TYPE %s", quote_identifier(c->name),
+										 type_sql(c->type, "")));
 	if (c->type.is_literal)
-		alter(relid, psprintf("ALTER COLUMN %s OPTIONS (ADD lake_type 'literal')", name));
+		set_lake_type(relid, c->attnum, "literal");
 }
 
 /* Several columns may have swapped their names. The text of a view fits only the columns and names

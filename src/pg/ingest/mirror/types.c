@@ -16,6 +16,7 @@
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
+#include "utils/syscache.h"
 
 #include "mirror/collation.h"
 #include "mirror/shape_json.h"
@@ -62,19 +63,37 @@ collation_named(Oid schema, const char *name)
 		list_make2(makeString(get_namespace_name(schema)), makeString(pstrdup(name))), true);
 }
 
+/* The first name for the collation's copy that no collation of another role has. */
+static const char *
+name_of_copy(const BifangMirrorSet *set, const BfSourceCollation *c)
+{
+	char stem[BF_COLLATION_NAME_BYTES];
+
+	bf_collation_name(c, stem);
+	for (int n = 1;; n++)
+	{
+		const char *name = n > 1 ? psprintf("%s_%d", stem, n) : pstrdup(stem);
+		const Oid other = collation_named(set->schema, name);
+
+		if (!OidIsValid(other) ||
+			bifang_is_same_role(
+				GetSysCacheOid1(COLLOID, Anum_pg_collation_collowner, ObjectIdGetDatum(other)),
+				set->owner))
+			return name;
+	}
+}
+
 /* InvalidOid: this database has none like it. */
 static Oid
-find_collation(Oid schema, const BfSourceCollation *c)
+find_collation(const BifangMirrorSet *set, const BfSourceCollation *c)
 {
 	const Oid builtin = c->is_builtin ? collation_named(PG_CATALOG_NAMESPACE, c->name) : InvalidOid;
-	char name[BF_COLLATION_NAME_BYTES];
 
 	if (c->name[0] == '\0' && bf_collations_agree(c, default_collation()))
 		return DEFAULT_COLLATION_OID;
 	if (OidIsValid(builtin) || bf_collation_is_c(c))
 		return OidIsValid(builtin) ? builtin : C_COLLATION_OID;
-	bf_collation_name(c, name);
-	return collation_named(schema, name);
+	return collation_named(set->schema, name_of_copy(set, c));
 }
 
 static void
@@ -83,17 +102,17 @@ run_statement(void *sql)
 	(void) bifang_capture_execute(sql);
 }
 
+/* A session that cannot act as the mirrors' owner must leave the step to the worker. */
 static void
-create_collation(Oid schema, const BfSourceColumn *column)
+create_collation(const BifangMirrorSet *set, const BfSourceColumn *column)
 {
 	const BfSourceCollation *c = &column->collated;
-	char name[BF_COLLATION_NAME_BYTES];
+	const char *name =
+		quote_qualified_identifier(get_namespace_name(set->schema), name_of_copy(set, c));
 	const ErrorData *error;
 
-	bf_collation_name(c, name);
-	error = bifang_attempt(
-		run_statement, BIFANG_TEXT(bf_collation_create_sql, c,
-								   quote_qualified_identifier(get_namespace_name(schema), name)));
+	bifang_check_utility_role((Node *) &(DefineStmt){T_DefineStmt, .kind = OBJECT_COLLATION});
+	error = bifang_attempt(run_statement, BIFANG_TEXT(bf_collation_create_sql, c, name));
 	if (error != NULL && (error->sqlerrcode == ERRCODE_LOCK_NOT_AVAILABLE ||
 						  error->sqlerrcode == ERRCODE_UNIQUE_VIOLATION ||
 						  ERRCODE_TO_CATEGORY(error->sqlerrcode) == ERRCODE_TRANSACTION_ROLLBACK))
@@ -116,7 +135,7 @@ bifang_types_warn(const BifangMirrorSet *set, const BfSourceColumn *c)
 					 c->own_type.extension)));
 	if (!copies_types(set) || c->collated.provider == 0)
 		return;
-	if (!OidIsValid(find_collation(set->schema, &c->collated)))
+	if (!OidIsValid(find_collation(set, &c->collated)))
 		ereport(
 			WARNING,
 			(errmsg("column \"%s\" of the mirror may sort and compare otherwise than its source",
@@ -207,7 +226,7 @@ base_here(const BifangMirrorSet *set, const BfSourceColumn *c, Oid had)
 	if (c->base < FirstGenbkiObjectId)
 		return get_typisdefined(c->base) && !type_is_rowtype(c->base) ? c->base : InvalidOid;
 	if (c->own_type.is_enum)
-		return bifang_enum_find(set->schema, &c->own_type, bifang_element_of(had));
+		return bifang_enum_find(set, &c->own_type, bifang_element_of(had));
 	return c->own_type.extension[0] != '\0' ? extension_type(set, &c->own_type) : InvalidOid;
 }
 
@@ -227,7 +246,7 @@ static Oid
 collation_here(const BifangMirrorSet *set, const BfSourceColumn *c)
 {
 	const Oid found =
-		c->collated.provider != 0 ? find_collation(set->schema, &c->collated) : InvalidOid;
+		c->collated.provider != 0 ? find_collation(set, &c->collated) : InvalidOid;
 
 	return !OidIsValid(found) && bf_collation_is_bytewise(&c->collated) &&
 				   !bf_collation_is_bytewise(default_collation())
@@ -314,11 +333,11 @@ bifang_types_provide(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json)
 			continue;
 		if (c->own_type.is_enum)
 			has_renamed |= bifang_enum_provide(
-				set->schema, c,
+				set, c,
 				had_type ? bifang_element_of(get_atttype(m->target, before->target)) : InvalidOid,
 				m->has.by_names);
-		if (c->collated.provider != 0 && !OidIsValid(find_collation(set->schema, &c->collated)))
-			create_collation(set->schema, c);
+		if (c->collated.provider != 0 && !OidIsValid(find_collation(set, &c->collated)))
+			create_collation(set, c);
 		if (m->has.stored != 0 &&
 			(set->digest == NULL || !had_type || before->collation != c->collation))
 			bifang_types_warn(set, c);
@@ -331,7 +350,7 @@ bifang_types_may_change(const BifangMirrorSet *set, const BfSourceShape *shape)
 {
 	for (const BfSourceColumn *c = shape->columns; c < shape->columns + shape->n_columns; c++)
 		if (c->own_type.is_enum ||
-			(c->collated.provider != 0 && !OidIsValid(find_collation(set->schema, &c->collated))))
+			(c->collated.provider != 0 && !OidIsValid(find_collation(set, &c->collated))))
 			return true;
 	return false;
 }

@@ -14,6 +14,7 @@
 #include "catalog/pg_collation.h"
 #include "catalog/pg_constraint.h"
 #include "catalog/pg_depend.h"
+#include "catalog/pg_operator.h"
 #include "catalog/pg_proc.h"
 #include "catalog/pg_rewrite.h"
 #include "catalog/pg_type.h"
@@ -27,7 +28,9 @@
 #include "parser/parser.h"
 #include "rewrite/rewriteHandler.h"
 #include "rewrite/rewriteSupport.h"
+#include "utils/acl.h"
 #include "utils/builtins.h"
+#include "utils/fmgroids.h"
 #include "utils/fmgrprotos.h"
 #include "utils/lsyscache.h"
 #include "utils/regproc.h"
@@ -129,6 +132,7 @@ typedef struct Definition
 	const char *paths[2];
 	const char *texts[2];
 	Uses uses;
+	List *authors; /* OIDs of the owners of the functions and operators that it calls */
 } Definition;
 
 static bool
@@ -168,6 +172,49 @@ find_uses(Node *node, void *arg)
 	" FROM pg_depend JOIN pg_operator o ON (refclassid, refobjid) = (o.tableoid, o.oid)" \
 	" WHERE classid = 'pg_rewrite'::regclass AND objid = %u"
 
+/* The functions and operators (ObjectAddress *) that a view calls, but for built-in ones. */
+static List *
+code_of(Oid relid)
+{
+	const Oid rule = get_rewrite_oid(relid, ViewSelectRuleName, false);
+	ScanKeyData keys[2];
+	List *code = NIL;
+
+	ScanKeyInit(&keys[0], Anum_pg_depend_classid, BTEqualStrategyNumber, F_OIDEQ,
+				ObjectIdGetDatum(RewriteRelationId));
+	ScanKeyInit(&keys[1], Anum_pg_depend_objid, BTEqualStrategyNumber, F_OIDEQ,
+				ObjectIdGetDatum(rule));
+	bifang_foreach (const FormData_pg_depend, d,
+					bifang_system_scan(DependRelationId, DependDependerIndexId, lengthof(keys), keys,
+									   InvalidAttrNumber))
+		if (d->refclassid == ProcedureRelationId || d->refclassid == OperatorRelationId)
+			code = lappend(code, BIFANG_NEW(ObjectAddress, d->refclassid, d->refobjid));
+	return code;
+}
+
+static Oid
+owner_of_code(const ObjectAddress *code)
+{
+	const Datum oid = ObjectIdGetDatum(code->objectId);
+
+	return code->classId == ProcedureRelationId
+			   ? GetSysCacheOid1(PROCOID, Anum_pg_proc_proowner, oid)
+			   : GetSysCacheOid1(OPEROID, Anum_pg_operator_oprowner, oid);
+}
+
+/* The parser finds functions by name, so for a new type it may take one that another role has put
+ * beside the former. The view may call only code of its owner, and of roles that it relied on. */
+static void
+check_code(Oid relid, const List *authors)
+{
+	bifang_foreach (const ObjectAddress, code, code_of(relid))
+		if (!list_member_oid(authors, owner_of_code(code)) &&
+			!has_privs_of_role(owner_of_code(code), bifang_relation_owner(relid)))
+			ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
+							errmsg("the view would call %s, which belongs to another role",
+								   getObjectDescription(code, false))));
+}
+
 static Definition *
 detach(Oid relid)
 {
@@ -181,6 +228,8 @@ detach(Oid relid)
 	*d = (Definition){{bifang_spi_text(&path, 0, 1), "pg_catalog,pg_temp"}};
 	(void) find_uses((Node *) get_view_query(view), &d->uses);
 	relation_close(view, NoLock);
+	bifang_foreach (const ObjectAddress, code, code_of(relid))
+		d->authors = list_append_unique_oid(d->authors, owner_of_code(code));
 	for (int i = 0; i < lengthof(d->paths); i++)
 	{
 		bifang_capture_set("search_path", d->paths[i]);
@@ -423,6 +472,7 @@ attach(Oid relid, Parsing p)
 	CommandCounterIncrement();
 	StoreViewQuery(relid, query, true);
 	CommandCounterIncrement();
+	check_code(relid, p.definition->authors);
 	error_context_stack = context.previous;
 	bifang_become_again(before);
 	/* A view keeps the parser's casts for the former types, and lacks its author's to them. The new
