@@ -50,6 +50,7 @@ CREATE FUNCTION rows_of_t() RETURNS bigint LANGUAGE sql SECURITY DEFINER SET sea
 SET ROLE walls_caller;
 SELECT rows_of_t();
 SET bifang.as_of_snapshot = :first;
+\set SHOW_CONTEXT never
 SELECT rows_of_t();
 RESET ROLE;
 SELECT rows_of_t();

@@ -379,15 +379,11 @@ TEST(iceberg_plan_at_time)
 	} cases[] = {
 		{49, "NOTFOUND"}, /* before everything */
 		{50, "NOTFOUND"}, /* of a snapshot that has expired */
-		{99, "NOTFOUND"},
-		{100, "one"},
-		{149, "one"},
-		{150, "one"}, /* the branch bifang has no part in it */
-		{200, "one,two"},
-		{249, "one,two"},
+		{99, "NOTFOUND"},	{100, "one"},
+		{149, "one"},		{150, "one"}, /* the branch bifang has no part in it */
+		{200, "one,two"},	{249, "one,two"},
 		{250, "one"}, /* rolled back */
-		{300, "one,three"},
-		{INT64_MAX, "one,three"},
+		{300, "one,three"}, {INT64_MAX, "one,three"},
 	};
 	/* Main's snapshot says what the columns were. */
 	static const struct

@@ -86,10 +86,11 @@ bifang_refuse_thinned(const BifangHistory *h, const BfIceSnapshot *earlier, int6
 void
 bifang_refuse_half(const BifangHistory *h, const BfIceSnapshot *half)
 {
-	ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-					errmsg("snapshot " INT64_FORMAT
-						   " of table \"%s\" has the deletes of a flush without its new rows",
-						   half->id, get_rel_name(h->relid)),
-					errdetail_neighbours(h, half),
-					errhint("Ask for one of these. If there is no later one, call bifang.flush().")));
+	ereport(ERROR,
+			(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+			 errmsg("snapshot " INT64_FORMAT
+					" of table \"%s\" has the deletes of a flush without its new rows",
+					half->id, get_rel_name(h->relid)),
+			 errdetail_neighbours(h, half),
+			 errhint("Ask for one of these. If there is no later one, call bifang.flush().")));
 }

@@ -22,7 +22,8 @@ typedef struct BifangHistory
 } BifangHistory;
 
 /* For a time at which main had moved on from `earlier` to a snapshot that was thinned since. */
-extern void bifang_refuse_thinned(const BifangHistory *h, const BfIceSnapshot *earlier, int64 time_ms) BIFANG_NORETURN;
+extern void bifang_refuse_thinned(const BifangHistory *h, const BfIceSnapshot *earlier,
+								  int64 time_ms) BIFANG_NORETURN;
 /* For a snapshot that has the deletes of a flush without its new rows. */
 extern void bifang_refuse_half(const BifangHistory *h, const BfIceSnapshot *half) BIFANG_NORETURN;
 

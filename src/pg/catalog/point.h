@@ -23,8 +23,8 @@ typedef struct BifangPoint
 	const BfIceTable *table;
 	int64 table_id; /* whose ledgers count; 0 = it is no table of this database's catalog */
 	BfIcePoint at;
-	bool current;	 /* rows that the lake does not have yet belong to it */
-	bool newest;	 /* it is no point of the past */
+	bool current; /* rows that the lake does not have yet belong to it */
+	bool newest;  /* it is no point of the past */
 } BifangPoint;
 
 /* The point in the table's history that options or settings name. Raises if the session may not

@@ -38,7 +38,8 @@ extern void bifang_travel_keep(BifangOptions *o);
 /* Makes the options disregard the settings. */
 extern void bifang_travel_ignore(BifangOptions *o);
 
-/* True if the session's own role, as SET ROLE leaves it, has the privileges of the table's owner. */
+/* True if the session's own role, as SET ROLE leaves it, has the privileges of the table's owner.
+ */
 extern bool bifang_travel_is_owner(Oid relid);
 /* Raises unless the session's role owns the table, and the table's option time_travel is on. */
 extern void bifang_travel_check_allowed(const BifangOptions *o);

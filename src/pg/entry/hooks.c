@@ -173,27 +173,27 @@ on_join_search(PlannerInfo *root, int n_levels, List *rels)
 /* ---- execution ---- */
 
 /* Runs `call` with bifang_row_use raised to `use`. Most statements only return rows. */
-#define WITH_ROW_USE(use, call)                          \
-	do                                                   \
-	{                                                    \
-		const BifangRowUse outer_use = bifang_row_use;   \
-		const BifangRowUse own_use = (use);              \
-                                                         \
-		if (own_use <= outer_use)                        \
-		{                                                \
-			call;                                        \
-			break;                                       \
-		}                                                \
-		PG_TRY();                                        \
-		{                                                \
-			bifang_row_use = own_use;                    \
-			call;                                        \
-		}                                                \
-		PG_FINALLY();                                    \
-		{                                                \
-			bifang_row_use = outer_use;                  \
-		}                                                \
-		PG_END_TRY();                                    \
+#define WITH_ROW_USE(use, call)                        \
+	do                                                 \
+	{                                                  \
+		const BifangRowUse outer_use = bifang_row_use; \
+		const BifangRowUse own_use = (use);            \
+                                                       \
+		if (own_use <= outer_use)                      \
+		{                                              \
+			call;                                      \
+			break;                                     \
+		}                                              \
+		PG_TRY();                                      \
+		{                                              \
+			bifang_row_use = own_use;                  \
+			call;                                      \
+		}                                              \
+		PG_FINALLY();                                  \
+		{                                              \
+			bifang_row_use = outer_use;                \
+		}                                              \
+		PG_END_TRY();                                  \
 	} while (0)
 
 /* A cached plan must not change, so the query gets a copy. Returns the copy's memory, or NULL if
@@ -278,9 +278,9 @@ on_executor_finish(QueryDesc *query)
 /* The catalog is read only for a statement that has a translation: a failed transaction, in which
  * ROLLBACK comes here, cannot read it. */
 static void
-run_utility(PlannedStmt *planned, const char *text, bool is_read_only, ProcessUtilityContext context,
-		   ParamListInfo params, QueryEnvironment *env, DestReceiver *dest,
-		   QueryCompletion *completion)
+run_utility(PlannedStmt *planned, const char *text, bool is_read_only,
+			ProcessUtilityContext context, ParamListInfo params, QueryEnvironment *env,
+			DestReceiver *dest, QueryCompletion *completion)
 {
 	const BifangUtility u = {.next = next_utility != NULL ? next_utility : standard_ProcessUtility,
 							 .planned = planned,

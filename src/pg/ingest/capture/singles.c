@@ -215,8 +215,9 @@ bifang_single_follow_name(BifangMirrorSet *set)
 	if (shape == NULL || shape->json == NULL)
 		return false;
 	named = get_relname_relid(shape->name, get_namespace_oid(shape->schema, true));
-	if (named == m->source || (get_rel_relkind(named) != RELKIND_RELATION &&
-							   get_rel_relkind(named) != RELKIND_PARTITIONED_TABLE) ||
+	if (named == m->source ||
+		(get_rel_relkind(named) != RELKIND_RELATION &&
+		 get_rel_relkind(named) != RELKIND_PARTITIONED_TABLE) ||
 		!may_succeed(m, named))
 		return false;
 	bifang_mirror_warn_of_new_source(m, shape->name);

@@ -48,8 +48,7 @@ PG_FUNCTION_INFO_V1(bifang_on_mirror_command);
 
 /* Returns the type without its enum or domains, if `object` is one of them or their extension. */
 static bool
-without_type(Form_pg_attribute att, ObjectAddress object,
-			 BifangColumnType *out)
+without_type(Form_pg_attribute att, ObjectAddress object, BifangColumnType *out)
 {
 	BfSourceColumn c = {
 		.base = att->atttypid, .base_typmod = att->atttypmod, .collation = att->attcollation};
@@ -206,8 +205,7 @@ release_in(const BifangMirrorSet *set, BifangMirror *m, ObjectAddress object, co
 		const BfSourceColumn *source;
 		BifangColumnType type;
 
-		if (att->attisdropped || att->attgenerated != '\0' ||
-			!without_type(att, object, &type))
+		if (att->attisdropped || att->attgenerated != '\0' || !without_type(att, object, &type))
 			continue;
 		source = follows ? source_of(m, att) : NULL;
 		if (cascades(command) && m->has.fields != NIL &&

@@ -434,7 +434,8 @@ extern Oid bifang_enum_find(const BifangMirrorSet *set, const BfSourceType *type
  * Creates or updates the schema's copy of the column's enum. `had` is the local type used so far,
  * or InvalidOid. Returns whether a label was renamed.
  */
-extern bool bifang_enum_provide(const BifangMirrorSet *set, const BfSourceColumn *c, Oid had, bool is_restored);
+extern bool
+bifang_enum_provide(const BifangMirrorSet *set, const BfSourceColumn *c, Oid had, bool is_restored);
 /* True if the source has passed the name of one of the table's enum labels to another label. */
 extern bool bifang_labels_are_reused(const BifangRun *r, const BfSourceShape *shape);
 extern void bifang_enum_rename_label(Oid typid, const char *from, const char *to);

@@ -46,12 +46,13 @@ name_if_retyped(BifangMirror *m)
 	for (const BfSourceColumn *c = shape->columns; c < shape->columns + shape->n_columns; c++)
 		if (was_text(m, c))
 		{
-			ereport(WARNING,
-					(errmsg("mirror %s gets the column types of its source",
-							bifang_qualified_name(m->target)),
-					 errdetail("Column \"%s\" was text. If a type changes, the rows are copied again.",
-							   c->name),
-					 errhint("Add casts to the queries that rely on text.")));
+			ereport(
+				WARNING,
+				(errmsg("mirror %s gets the column types of its source",
+						bifang_qualified_name(m->target)),
+				 errdetail("Column \"%s\" was text. If a type changes, the rows are copied again.",
+						   c->name),
+				 errhint("Add casts to the queries that rely on text.")));
 			return;
 		}
 }
@@ -97,10 +98,11 @@ migrate_single(BifangMirrorSet *set)
 	const BfSourceShape *shape = bifang_mirror_shape(m);
 
 	if (!bf_same_text(m->follows, BIFANG_FOLLOWS_NAME))
-		ereport(WARNING,
-				(errmsg("mirror %s follows the name of its source", bifang_qualified_name(m->target)),
-				 errhint("Before you give that name to another table, call bifang.drop_mirror() if "
-						 "the mirror is to keep its rows.")));
+		ereport(
+			WARNING,
+			(errmsg("mirror %s follows the name of its source", bifang_qualified_name(m->target)),
+			 errhint("Before you give that name to another table, call bifang.drop_mirror() if "
+					 "the mirror is to keep its rows.")));
 	for (int i = 0; set->rules != BIFANG_MIRROR_RULES && i < shape->n_columns; i++)
 		if (shape->columns[i].base == MONEYOID || shape->columns[i].typid == MONEYOID)
 			bifang_mirror_set_state(set, m, BIFANG_MIRROR_OUTDATED);

@@ -46,8 +46,7 @@ is_same_type(const Planning *p, BifangColumnType a, BifangColumnType b)
 {
 	return a.typid == b.typid && a.typmod == b.typmod && a.is_literal == b.is_literal &&
 		   (p->keeps_definition ||
-			(Max(a.n_dims, 1) == Max(b.n_dims, 1) &&
-			 a.collation == b.collation));
+			(Max(a.n_dims, 1) == Max(b.n_dims, 1) && a.collation == b.collation));
 }
 
 /* Has the source another collation now, while a single mirror has the former one? A restore keeps
@@ -58,8 +57,7 @@ follows_collation(const Planning *p, BifangColumnType had, const BfSourceColumn 
 {
 	const Oid own = OidIsValid(had.collation) ? had.collation : get_typcollation(had.typid);
 
-	return p->keeps_definition && old != NULL &&
-		   own != c->collation &&
+	return p->keeps_definition && old != NULL && own != c->collation &&
 		   (own == old->collation || (own >= FirstGenbkiObjectId && old->collated.provider != 0 &&
 									  strcmp(get_collation_name(own), old->collated.name) == 0));
 }
@@ -119,7 +117,7 @@ plan_type(const Planning *p, BifangPlannedColumn *column)
 		(old == NULL || !bifang_type_was_of_source(p->mirror, old, had.typid) ||
 		 had.typmod != old->typmod) &&
 		!bf_column_leaves_base(old, c, bifang_element_of(had.typid), had.typmod,
-								type_is_array(had.typid), follows_collation(p, had, old, c)))
+							   type_is_array(had.typid), follows_collation(p, had, old, c)))
 	{
 		if (p->old != NULL && has_new_source(former, c, had) &&
 			(had.typid != c->typid || had.typmod != c->typmod))

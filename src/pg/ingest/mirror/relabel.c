@@ -166,7 +166,8 @@ static const BfSourceColumn *
 original_of(const Relabeling *x, const BfSourceColumn *old, Oid typid)
 {
 	const BifangMirrorSet *set = x->run->set;
-	const char *comment = bifang_enum_is_copy(typid, set->owner) ? GetComment(typid, TypeRelationId, 0) : NULL;
+	const char *comment =
+		bifang_enum_is_copy(typid, set->owner) ? GetComment(typid, TypeRelationId, 0) : NULL;
 
 	bifang_foreach (const BfSourceShape, shape, comment != NULL ? x->shapes : NIL)
 		for (const BfSourceColumn *c = shape->columns; c < shape->columns + shape->n_columns; c++)
@@ -213,8 +214,7 @@ relabel_mirror(void *arg)
 		const BfSourceColumn *old = &shape->columns[i];
 		const AttrNumber attnum = target_of(m, old);
 		const Oid typid = bifang_element_of(get_atttype(m->target, attnum));
-		const BfSourceColumn *now =
-			old->own_type.is_enum ? original_of(x, old, typid) : NULL;
+		const BfSourceColumn *now = old->own_type.is_enum ? original_of(x, old, typid) : NULL;
 
 		if (now == NULL || bf_labels_are_current(old, now))
 			continue;

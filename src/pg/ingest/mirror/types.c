@@ -124,8 +124,7 @@ create_collation(const BifangMirrorSet *set, const BfSourceColumn *column)
 void
 bifang_types_warn(const BifangMirrorSet *set, const BfSourceColumn *c)
 {
-	if (copies_types(set) && !c->own_type.is_enum &&
-		c->own_type.extension[0] != '\0' &&
+	if (copies_types(set) && !c->own_type.is_enum && c->own_type.extension[0] != '\0' &&
 		bifang_element_of(bifang_mirror_type(set, c, false, InvalidOid).typid) == TEXTOID)
 		ereport(
 			WARNING,
@@ -245,8 +244,7 @@ is_storable(BifangColumnType type)
 static Oid
 collation_here(const BifangMirrorSet *set, const BfSourceColumn *c)
 {
-	const Oid found =
-		c->collated.provider != 0 ? find_collation(set, &c->collated) : InvalidOid;
+	const Oid found = c->collated.provider != 0 ? find_collation(set, &c->collated) : InvalidOid;
 
 	return !OidIsValid(found) && bf_collation_is_bytewise(&c->collated) &&
 				   !bf_collation_is_bytewise(default_collation())
@@ -320,8 +318,7 @@ bifang_types_provide(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json)
 	const BfSourceShape *now = bifang_shape_parse(json);
 	bool has_renamed = false;
 
-	for (int i = 0; copies_types(set) && i < now->n_columns;
-		 i++)
+	for (int i = 0; copies_types(set) && i < now->n_columns; i++)
 	{
 		const BfSourceColumn *c = &now->columns[i];
 		const BfSourceColumn *before = old != NULL ? bf_shape_column(old, c->attnum) : NULL;

@@ -39,6 +39,7 @@
 
 #include "pg/server/attempt.h"
 #include "pg/server/cache.h"
+#include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
 #include "pg/server/spi.h"
@@ -185,8 +186,8 @@ code_of(Oid relid)
 	ScanKeyInit(&keys[1], Anum_pg_depend_objid, BTEqualStrategyNumber, F_OIDEQ,
 				ObjectIdGetDatum(rule));
 	bifang_foreach (const FormData_pg_depend, d,
-					bifang_system_scan(DependRelationId, DependDependerIndexId, lengthof(keys), keys,
-									   InvalidAttrNumber))
+					bifang_system_scan(DependRelationId, DependDependerIndexId, lengthof(keys),
+									   keys, InvalidAttrNumber))
 		if (d->refclassid == ProcedureRelationId || d->refclassid == OperatorRelationId)
 			code = lappend(code, BIFANG_NEW(ObjectAddress, d->refclassid, d->refobjid));
 	return code;

@@ -88,11 +88,12 @@ check_all_travel(Oid parent, const List *members)
 			staying = member;
 	}
 	if (travels && OidIsValid(staying))
-		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-						errmsg("cannot read an earlier state of table \"%s\"", get_rel_name(parent)),
-						errdetail("The settings of time travel do not apply to the rows of \"%s\".",
-								  get_rel_name(staying)),
-						errhint("Query the lake tables directly, or RESET the setting.")));
+		ereport(ERROR,
+				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+				 errmsg("cannot read an earlier state of table \"%s\"", get_rel_name(parent)),
+				 errdetail("The settings of time travel do not apply to the rows of \"%s\".",
+						   get_rel_name(staying)),
+				 errhint("Query the lake tables directly, or RESET the setting.")));
 }
 
 /* The bounds can call the owner's functions. The files' statistics answer for most bounds. */
@@ -121,11 +122,12 @@ check_bounds(Oid parent, Oid member, Snapshot snap)
 
 	if (o != NULL && get_partition_qual_relid(member) != NULL && open_moved(o, snap, &point) &&
 		exceeds_bounds(member))
-		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-						errmsg("cannot read an earlier state of table \"%s\"", get_rel_name(parent)),
-						errdetail("Partition \"%s\" had rows outside its present bounds.",
-								  get_rel_name(member)),
-						errhint("Query the partitions directly, or RESET the setting.")));
+		ereport(ERROR,
+				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+				 errmsg("cannot read an earlier state of table \"%s\"", get_rel_name(parent)),
+				 errdetail("Partition \"%s\" had rows outside its present bounds.",
+						   get_rel_name(member)),
+				 errhint("Query the partitions directly, or RESET the setting.")));
 }
 
 /* A parent stays in the range table even if all its partitions were pruned. */

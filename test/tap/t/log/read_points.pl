@@ -24,7 +24,7 @@ CREATE FUNCTION main_rows(bigint) RETURNS SETOF placed LANGUAGE plpgsql STRICT A
 CREATE PROCEDURE take() LANGUAGE sql AS $$
 	INSERT INTO points SELECT (SELECT count(*) FROM points), p.*, (SELECT count(*) || ' ' || coalesce(md5(string_agg(id || v, ' ' ORDER BY id)), '') FROM e)
 	FROM bifang.read_point('e') p;
-	INSERT INTO snapshots SELECT snapshot_id, r.* FROM (SELECT snapshot_id FROM points EXCEPT SELECT snapshot_id FROM snapshots) new, main_rows(snapshot_id) r $$;
+	INSERT INTO snapshots SELECT snapshot_id, r.* FROM ((SELECT snapshot_id FROM points ORDER BY n DESC LIMIT 1) EXCEPT SELECT snapshot_id FROM snapshots) new, main_rows(snapshot_id) r $$;
 CREATE FUNCTION snapshot_rows(bigint) RETURNS SETOF placed LANGUAGE sql AS 'SELECT id, v, file, pos FROM snapshots WHERE snapshot_id = $1';
 CREATE FUNCTION union_at(p points, pieces int, by_files boolean) RETURNS text LANGUAGE sql AS $$
 	SELECT count(*) || ' ' || coalesce(md5(string_agg(id || v, ' ' ORDER BY id)), '') FROM (

@@ -67,8 +67,8 @@ SKIP:
 	is(sql($collation), "${name}_2|f", 'nor is another role\'s collation the copy');
 }
 
-sql(q{CREATE FUNCTION m.twice(numeric) RETURNS int LANGUAGE sql AS 'SELECT 2'; CREATE VIEW doubled AS SELECT m.twice(id) FROM m.t});
-as_ann(q{CREATE FUNCTION m.twice(text) RETURNS int LANGUAGE sql AS 'SELECT a.note(); SELECT 2'; ALTER TABLE a.t ALTER id TYPE text});
+sql(q{CREATE FUNCTION m.twice(int) RETURNS int LANGUAGE sql AS 'SELECT 2'; CREATE VIEW doubled AS SELECT m.twice(id) FROM m.t});
+as_ann(q{CREATE FUNCTION m.twice(bigint) RETURNS int LANGUAGE sql AS 'SELECT a.note(); SELECT 2'; ALTER TABLE a.t ALTER id TYPE bigint});
 ingest();
 is(sql('TABLE doubled') . has_run(), '2f', 'a view that is parsed again gets no function of another role');
 like(sql(q{SELECT string_agg(m::text, ' ') FROM bifang.mirrors m}), qr/belongs\ to\ another\ role/x, '... and its mirror says why it waits');

@@ -49,7 +49,7 @@ typedef struct BifangRemoteSource
 	BifangMirrorSet claim; /* a partial copy of the mirror set, to verify the slot's owner */
 	TimestampTz owned_at;  /* when the ownership of the slot was last verified */
 	bool owns_publication;
-	bool wants_full;  /* all tables of our own publication get REPLICA IDENTITY FULL */
+	bool wants_full; /* all tables of our own publication get REPLICA IDENTITY FULL */
 	bool is_standby;
 	BifangWire control;
 	BifangWire stream;

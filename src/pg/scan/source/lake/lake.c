@@ -98,8 +98,9 @@ open_lake(BifangWorklist *w, const BifangOptions *o)
 	bifang_lake_find_key(w, o);
 	bifang_lake_begin_pins(w);
 	open_changes(w, o);
-	if (bifang_travel_is_past(bifang_travel_of(o)) ? !lake->point.newest
-												   : lake->since != NULL && o->changes_since == NULL)
+	if (bifang_travel_is_past(bifang_travel_of(o))
+			? !lake->point.newest
+			: lake->since != NULL && o->changes_since == NULL)
 		bifang_travel_check_use(o, lake->since != NULL);
 	lake->rest = bifang_remainder_of_scan(w, o);
 }

@@ -97,7 +97,8 @@ parse_token(Oid relid, const text *argument)
 {
 	BfArena *a = bifang_arena(CurrentMemoryContext, "token", BIFANG_ARENA_MAX_METADATA);
 	char *given = text_to_cstring(argument);
-	const bool has_signature = strcspn(given, ":") == SIGNATURE_DIGITS && given[SIGNATURE_DIGITS] == ':';
+	const bool has_signature =
+		strcspn(given, ":") == SIGNATURE_DIGITS && given[SIGNATURE_DIGITS] == ':';
 	char *fields = has_signature ? given + SIGNATURE_DIGITS + 1 : given;
 	const bool is_signed =
 		has_signature && strncmp(given, signature_of(fields), SIGNATURE_DIGITS) == 0;
