@@ -49,6 +49,72 @@ ALTER EVENT TRIGGER bifang_check_preloading ENABLE ALWAYS;
 
 -- Owners of lake tables ---------------------------------------------------------------------------
 
+DROP INDEX bifang.table_alias_name_idx;
+COMMENT ON TABLE bifang.table_alias IS
+	'The foreign table that writes each lake table, or the role that owns a lake table without one.';
+COMMENT ON COLUMN bifang.table_alias.catalog_name IS
+	'Five words: the table''s id, a state, the writer''s OID, the database in which that OID is valid, and the role.';
+COMMENT ON COLUMN bifang.table_alias.name IS 'The writer''s SQL name, by which it is found after a restore.';
+
+CREATE FUNCTION bifang.is_bound("table" oid) RETURNS boolean
+	LANGUAGE C STABLE STRICT AS 'MODULE_PATHNAME', 'bifang_is_bound';
+COMMENT ON FUNCTION bifang.is_bound(oid) IS
+	'True if a foreign table names a lake table that it may read. The view bifang.tables uses it.';
+
+CREATE FUNCTION bifang.owns_lake_table(table_id bigint) RETURNS boolean
+	LANGUAGE C STABLE STRICT AS 'MODULE_PATHNAME', 'bifang_user_owns_lake_table';
+COMMENT ON FUNCTION bifang.owns_lake_table(bigint) IS
+	'True if the current role has the privileges of the lake table''s owner. The view bifang.tables uses it.';
+
+CREATE OR REPLACE VIEW bifang.usable_catalog AS
+SELECT bifang.catalog_of(s.oid) AS catalog_name
+FROM pg_catalog.pg_foreign_server s
+JOIN pg_catalog.pg_foreign_data_wrapper w ON w.oid = s.srvfdw
+WHERE w.fdwname = 'bifang_fdw' AND pg_catalog.pg_has_role(s.srvowner, 'USAGE')
+	AND (bifang.catalog_of(s.oid), s.srvname::text) IN (SELECT c.catalog_name::text, c.server_name FROM bifang.catalog c);
+COMMENT ON VIEW bifang.usable_catalog IS
+	'The catalogs whose servers the current role owns. The other views are built on it.';
+
+CREATE OR REPLACE VIEW bifang.bound_table AS
+SELECT t.table_id, t.catalog_name, t.table_namespace AS namespace, t.table_name, t.metadata_location, t.relid,
+	(pg_catalog.has_table_privilege(t.relid, 'SELECT')
+		OR t.catalog_name IN (SELECT u.catalog_name FROM bifang.usable_catalog u)
+		OR (SELECT rolsuper FROM pg_catalog.pg_roles WHERE rolname = current_user)
+		OR bifang.owns_lake_table(t.table_id)) IS TRUE AS may_use
+FROM (
+	SELECT t.table_id, t.catalog_name, t.table_namespace, t.table_name, t.metadata_location, t.iceberg_type, f.relid
+	FROM bifang.iceberg_tables t
+	FULL JOIN (
+		SELECT ft.ftrelid::regclass AS relid,
+			s.catalog_name,
+			(SELECT o.option_value FROM pg_catalog.pg_options_to_table(ft.ftoptions) o
+				WHERE o.option_name = 'namespace') AS namespace,
+			(SELECT o.option_value FROM pg_catalog.pg_options_to_table(ft.ftoptions) o
+				WHERE o.option_name = 'table') AS table_name
+		FROM pg_catalog.pg_foreign_table ft
+		JOIN (
+			SELECT s.oid, bifang.catalog_of(s.oid) AS catalog_name
+			FROM pg_catalog.pg_foreign_server s
+			JOIN pg_catalog.pg_foreign_data_wrapper w ON w.oid = s.srvfdw
+			WHERE w.fdwname = 'bifang_fdw'
+			OFFSET 0
+		) s ON s.oid = ft.ftserver
+		WHERE bifang.is_bound(ft.ftrelid)
+	) f ON f.catalog_name = t.catalog_name AND f.namespace = t.table_namespace
+		AND f.table_name = t.table_name
+	OFFSET 0
+) t
+WHERE t.table_name IS NOT NULL AND (t.iceberg_type IS NULL OR t.iceberg_type = 'TABLE');
+
+CREATE OR REPLACE VIEW bifang.undelivered WITH (security_barrier) AS
+SELECT i.catalog_name, i.namespace, i.table_name, i.kind, i.made_at,
+	CASE WHEN pg_catalog.pg_has_role(i.role::oid, 'USAGE') THEN i.error END AS error
+FROM bifang.catalog_intent i
+WHERE i.catalog_name IN (SELECT u.catalog_name FROM bifang.usable_catalog u)
+	OR pg_catalog.pg_has_role(i.role::oid, 'USAGE')
+	OR i.table_id IN (SELECT t.table_id FROM bifang.bound_table t WHERE t.may_use)
+	OR pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE');
+
 -- Time travel -------------------------------------------------------------------------------------
 
 -- Mirrors -----------------------------------------------------------------------------------------

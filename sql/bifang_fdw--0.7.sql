@@ -556,10 +556,11 @@ CREATE TABLE bifang.table_alias (
 	namespace text,
 	name text
 ) USING heap;
-CREATE UNIQUE INDEX table_alias_name_idx ON bifang.table_alias (catalog_name, namespace, name);
 COMMENT ON TABLE bifang.table_alias IS
-	'The name by which CREATE FOREIGN TABLE finds a lake table, where that is not its name in the catalog.';
-COMMENT ON COLUMN bifang.table_alias.name IS 'NULL: only option "table" finds the lake table';
+	'The foreign table that writes each lake table, or the role that owns a lake table without one.';
+COMMENT ON COLUMN bifang.table_alias.catalog_name IS
+	'Five words: the table''s id, a state, the writer''s OID, the database in which that OID is valid, and the role.';
+COMMENT ON COLUMN bifang.table_alias.name IS 'The writer''s SQL name, by which it is found after a restore.';
 
 CREATE TABLE bifang.dropped_table (
 	table_id bigint PRIMARY KEY,
@@ -970,8 +971,8 @@ REVOKE ALL ON bifang.suspect_commit FROM PUBLIC;
 SELECT pg_catalog.pg_extension_config_dump('bifang.suspect_commit', '');
 
 -- Views -------------------------------------------------------------------------------------------
--- A role sees the tables that it could read: those with a foreign table that it may SELECT from, and
--- all tables of a catalog whose server it has USAGE on. Jobs and ledgers of dropped tables go with
+-- A role sees the tables that it owns, those with a foreign table that it may SELECT from, and
+-- all tables of a catalog whose server it owns. Jobs and ledgers of dropped tables go with
 -- their catalog; if no server has that catalog, only superusers see them.
 
 CREATE FUNCTION bifang.catalog_of(server oid) RETURNS text
@@ -979,13 +980,24 @@ CREATE FUNCTION bifang.catalog_of(server oid) RETURNS text
 COMMENT ON FUNCTION bifang.catalog_of(oid) IS
 	'Returns the name of the catalog that a server uses, or NULL if it may use none.';
 
+CREATE FUNCTION bifang.is_bound("table" oid) RETURNS boolean
+	LANGUAGE C STABLE STRICT AS 'MODULE_PATHNAME', 'bifang_is_bound';
+COMMENT ON FUNCTION bifang.is_bound(oid) IS
+	'True if a foreign table names a lake table that it may read. The view bifang.tables uses it.';
+
+CREATE FUNCTION bifang.owns_lake_table(table_id bigint) RETURNS boolean
+	LANGUAGE C STABLE STRICT AS 'MODULE_PATHNAME', 'bifang_user_owns_lake_table';
+COMMENT ON FUNCTION bifang.owns_lake_table(bigint) IS
+	'True if the current role has the privileges of the lake table''s owner. The view bifang.tables uses it.';
+
 CREATE VIEW bifang.usable_catalog AS
 SELECT bifang.catalog_of(s.oid) AS catalog_name
 FROM pg_catalog.pg_foreign_server s
 JOIN pg_catalog.pg_foreign_data_wrapper w ON w.oid = s.srvfdw
-WHERE w.fdwname = 'bifang_fdw' AND pg_catalog.has_server_privilege(s.oid, 'USAGE');
+WHERE w.fdwname = 'bifang_fdw' AND pg_catalog.pg_has_role(s.srvowner, 'USAGE')
+	AND (bifang.catalog_of(s.oid), s.srvname::text) IN (SELECT c.catalog_name::text, c.server_name FROM bifang.catalog c);
 COMMENT ON VIEW bifang.usable_catalog IS
-	'The catalogs whose tables the current role may all use. The other views are built on it.';
+	'The catalogs whose servers the current role owns. The other views are built on it.';
 
 CREATE FUNCTION bifang.table_size("table" regclass, OUT tier text, OUT files bigint, OUT rows bigint,
 	OUT bytes bigint) RETURNS SETOF record
@@ -1003,7 +1015,8 @@ CREATE VIEW bifang.bound_table AS
 SELECT t.table_id, t.catalog_name, t.table_namespace AS namespace, t.table_name, t.metadata_location, t.relid,
 	(pg_catalog.has_table_privilege(t.relid, 'SELECT')
 		OR t.catalog_name IN (SELECT u.catalog_name FROM bifang.usable_catalog u)
-		OR (SELECT rolsuper FROM pg_catalog.pg_roles WHERE rolname = current_user)) IS TRUE AS may_use
+		OR (SELECT rolsuper FROM pg_catalog.pg_roles WHERE rolname = current_user)
+		OR bifang.owns_lake_table(t.table_id)) IS TRUE AS may_use
 FROM (
 	SELECT t.table_id, t.catalog_name, t.table_namespace, t.table_name, t.metadata_location, t.iceberg_type, f.relid
 	FROM bifang.iceberg_tables t
@@ -1022,6 +1035,7 @@ FROM (
 			WHERE w.fdwname = 'bifang_fdw'
 			OFFSET 0
 		) s ON s.oid = ft.ftserver
+		WHERE bifang.is_bound(ft.ftrelid)
 	) f ON f.catalog_name = t.catalog_name AND f.namespace = t.table_namespace
 		AND f.table_name = t.table_name
 	OFFSET 0
@@ -1880,6 +1894,8 @@ SELECT i.catalog_name, i.namespace, i.table_name, i.kind, i.made_at,
 	CASE WHEN pg_catalog.pg_has_role(i.role::oid, 'USAGE') THEN i.error END AS error
 FROM bifang.catalog_intent i
 WHERE i.catalog_name IN (SELECT u.catalog_name FROM bifang.usable_catalog u)
+	OR pg_catalog.pg_has_role(i.role::oid, 'USAGE')
+	OR i.table_id IN (SELECT t.table_id FROM bifang.bound_table t WHERE t.may_use)
 	OR pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE');
 COMMENT ON VIEW bifang.undelivered IS
 	'Committed changes that an outside catalog is not known to have yet, with the error of the last attempt.';

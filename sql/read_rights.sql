@@ -137,6 +137,8 @@ INSERT INTO calls VALUES
 	('on_import_foreign_schema()', '', '39P01'),
 	-- Nothing that is not in the documentation, and the catalog's name as pg_foreign_server tells it to everyone.
 	('catalog_of(oid)', $$(SELECT oid FROM pg_foreign_server WHERE srvname = 'rights')$$, 'no error'),
+	('is_bound(oid)', $$'rights.t'::regclass$$, 'no error'),
+	('owns_lake_table(bigint)', '1', 'no error'),
 	('create_missing_tables()', '', 'no error'),
 	('options()', '', 'no error'),
 	('progress_rows()', '', 'no error');

@@ -57,15 +57,14 @@ SELECT count(*) FROM bind.evnts;
 RESET ROLE;
 GRANT USAGE ON FOREIGN SERVER bind TO bind_keeper;
 SET ROLE bind_keeper;
-ALTER TABLE bind.evnts OPTIONS (SET "table" 'events');
-SELECT count(id) FROM bind.evnts;
+SELECT bind.failure($$ALTER TABLE bind.evnts OPTIONS (SET "table" 'events')$$);
 ROLLBACK;
 
 -- A second row for one table, as another engine may make it, is not written through.
 BEGIN;
 INSERT INTO bifang.iceberg_tables (catalog_name, table_namespace, table_name, metadata_location)
 	SELECT catalog_name, table_namespace, 'alias', metadata_location FROM bifang.iceberg_tables WHERE catalog_name = 'bind' AND table_name = 'events';
-CREATE FOREIGN TABLE alias (id bigint, ts timestamptz) SERVER bind;
+CREATE FOREIGN TABLE alias (id bigint, ts timestamptz) SERVER bind OPTIONS ("table" 'alias');
 SELECT left(failure(statement), 44) FROM unnest(ARRAY['INSERT INTO alias VALUES (1)', 'DELETE FROM alias', 'TRUNCATE alias', 'ALTER FOREIGN TABLE alias ADD x int',
 	$$SELECT bifang.optimize('alias')$$, $$SELECT bifang.set_property('alias', 'a', 'b')$$]) AS statement;
 ROLLBACK;

@@ -25,11 +25,11 @@ END$$;
 
 -- One of 500.
 SELECT bifang.create_table('wb', 'wb', 't', 'id int, s text, part int', ARRAY['part']) IS NOT NULL;
-CREATE FOREIGN TABLE t (id int, s text) SERVER wb;
 CREATE FOREIGN TABLE parted (id int, s text, part int) SERVER wb OPTIONS ("table" 't');
+CREATE FOREIGN TABLE t (id int, s text) SERVER wb OPTIONS ("table" 't');
 INSERT INTO parted SELECT g, 'row ' || g, g / 10 FROM generate_series(10, 5009) g;
-SELECT files, rows FROM bifang.commit('t');
-SELECT count(*), count(DISTINCT ranges) FROM bifang.manifest('t') WHERE form = 'logical';
+SELECT files, rows FROM bifang.commit('parted');
+SELECT count(*), count(DISTINCT ranges) FROM bifang.manifest('parted') WHERE form = 'logical';
 SELECT found('SELECT * FROM t WHERE id = 55');
 SELECT plan_lines('SELECT * FROM t WHERE id = 55', true, 'Live Ledgers|Removed');
 SELECT found('SELECT id FROM t WHERE s = ''row 2509''');
@@ -40,15 +40,15 @@ SELECT found('SELECT * FROM t WHERE id IN (11, 5009, 777777)');
 BEGIN;
 INSERT INTO parted VALUES (55, 'again', 5);
 SELECT found('SELECT * FROM t WHERE id = 55');
-SELECT rows FROM bifang.commit('t');
+SELECT rows FROM bifang.commit('parted');
 SELECT found('SELECT * FROM t WHERE id = 55');
 ROLLBACK;
 SELECT found('SELECT * FROM t WHERE id = 55');
 -- In offloaded ledgers.
-SELECT bifang.roll('t');
-SELECT ledgers FROM bifang.offload('t');
+SELECT bifang.roll('parted');
+SELECT ledgers FROM bifang.offload('parted');
 SELECT found('SELECT * FROM t WHERE id = 55');
-SELECT count(*) FROM bifang.check('t');
+SELECT count(*) FROM bifang.check('parted');
 
 -- Offload files say what their blocks have, also of rows that the lake does not name.
 CREATE FOREIGN TABLE o (id int, s text, came timestamptz OPTIONS (meta 'timestamp')) SERVER wb;
@@ -114,7 +114,7 @@ SELECT found('SELECT k FROM v WHERE k = 5000000005');
 
 -- Partitions, whose entries stand between each other's.
 SELECT bifang.create_table('wb', 'wb', 'p', 'part int, id int, s text', ARRAY['part']) IS NOT NULL;
-CREATE FOREIGN TABLE p (part int, id int, s text) SERVER wb;
+CREATE FOREIGN TABLE p (part int, id int, s text) SERVER wb OPTIONS ("table" 'p');
 INSERT INTO p SELECT g % 5, g, 's' || g FROM generate_series(1, 1000) g;
 SELECT files FROM bifang.commit('p');
 INSERT INTO p SELECT g % 5, g, 's' || g FROM generate_series(1001, 2000) g;

@@ -91,10 +91,14 @@ RESET bifang.as_of_snapshot;
 
 -- Another foreign table of the same lake table; a column that the lake has already is bound.
 CREATE FOREIGN TABLE other (id bigint) SERVER evolve OPTIONS ("table" 't');
+ALTER FOREIGN TABLE t OPTIONS (ADD read_only 'true');
+ALTER FOREIGN TABLE other OPTIONS (DROP read_only);
 SET client_min_messages = notice;
 ALTER FOREIGN TABLE other ADD c int;
 ALTER FOREIGN TABLE other ADD twice bigint OPTIONS (column_name 'c');
+SET bifang.create_on_ddl = off;
 ALTER FOREIGN TABLE other DROP twice;
+RESET bifang.create_on_ddl;
 SET client_min_messages = warning;
 SELECT name FROM lake_columns('t');
 SELECT id, c FROM other WHERE id = 4;
@@ -111,6 +115,8 @@ SELECT name FROM lake_columns('t');
 SET bifang.create_on_ddl = off;
 ALTER FOREIGN TABLE other DROP c;
 RESET bifang.create_on_ddl;
+ALTER FOREIGN TABLE other OPTIONS (ADD read_only 'true');
+ALTER FOREIGN TABLE t OPTIONS (DROP read_only);
 SELECT name FROM lake_columns('t');
 SELECT metadata_location AS place FROM bifang.tables WHERE foreign_table = 'p'::regclass \gset
 CREATE FOREIGN TABLE by_place (k bigint, v int) SERVER evolve OPTIONS (location :'place');

@@ -102,7 +102,9 @@ SELECT f->>'name', f ? 'initial-default', f->'write-default' FROM metadata('item
 	WHERE f->>'name' IN ('i', 'gone', 'moment', 'nan');
 CREATE SCHEMA en_imported;
 IMPORT FOREIGN SCHEMA en LIMIT TO (items) FROM SERVER en INTO en_imported;
+CALL hand_over('items', 'en_imported.items');
 INSERT INTO en_imported.items (id) VALUES (1);
+CALL hand_over('en_imported.items', 'items');
 INSERT INTO items (id) VALUES (2);
 SELECT count(*), count(DISTINCT (t, i, b, f, n, d, z, y, u, gone)), min(t) FROM items;
 DROP SCHEMA en_imported CASCADE;

@@ -58,7 +58,7 @@ CREATE FOREIGN TABLE bad_type (a gtsvector) SERVER wi;
 CREATE FOREIGN TABLE no_columns () SERVER wi;
 -- A foreign table may declare less precision than it gets: the lake's type decides.
 SELECT bifang.create_table('wi', 'wi', 'narrow', 'i int, n numeric(5,2)') IS NOT NULL AS made;
-CREATE FOREIGN TABLE narrow (i bigint, n numeric) SERVER wi;
+CREATE FOREIGN TABLE narrow (i bigint, n numeric) SERVER wi OPTIONS ("table" 'narrow');
 INSERT INTO narrow VALUES (1, 1.5), (NULL, 999.99);
 INSERT INTO narrow VALUES (4000000000, 0);
 INSERT INTO narrow VALUES (0, 1.234);
@@ -199,11 +199,12 @@ ROLLBACK;
 -- Two foreign tables over one lake table: one log.
 CREATE FOREIGN TABLE twice (id int) SERVER wi OPTIONS ("table" 'seen');
 BEGIN;
-INSERT INTO twice VALUES (500);
 INSERT INTO seen2 VALUES (501, 1);
 SELECT id, m FROM seen2 WHERE id >= 500 ORDER BY id;
 ROLLBACK;
 
+ALTER FOREIGN TABLE seen2 OPTIONS (ADD read_only 'true');
+ALTER FOREIGN TABLE twice OPTIONS (DROP read_only);
 -- A column that the lake does not have.
 ALTER FOREIGN TABLE twice ADD COLUMN extra text;
 INSERT INTO twice VALUES (502, 'x');
@@ -216,7 +217,7 @@ DROP FOREIGN TABLE twice;
 
 -- The columns of another relation.
 SELECT bifang.create_table('wi', 'wi', 'like_heap', 'twin'::regclass) IS NOT NULL AS made;
-CREATE FOREIGN TABLE like_heap (s text, i8 bigint) SERVER wi;
+CREATE FOREIGN TABLE like_heap (s text, i8 bigint) SERVER wi OPTIONS ("table" 'like_heap');
 INSERT INTO like_heap SELECT s, i8 FROM twin;
 SELECT count(*), count(s), sum(i8) FROM like_heap;
 

@@ -8,7 +8,7 @@ CREATE FOREIGN TABLE narrow (a int, b int, secret text) SERVER local_columns OPT
 INSERT INTO t VALUES (1, 2, 'kept');
 RESET client_min_messages;
 
--- The column stays until its last user drops it.
+-- A second name's DROP COLUMN leaves the column in the lake table.
 ALTER FOREIGN TABLE narrow DROP COLUMN secret;
 TABLE t;
 ALTER FOREIGN TABLE t DROP COLUMN secret;

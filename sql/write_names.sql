@@ -23,18 +23,16 @@ DROP FOREIGN TABLE orders_2023;
 SELECT bifang.drop_table('names', 'names', 'orders', purge => true);
 ROLLBACK;
 
--- DROP and CREATE bind to the rows that the dropped table had.
+-- DROP and CREATE give a new table, or an error if the dropped table's rows have its name.
 DROP FOREIGN TABLE orders;
 CREATE FOREIGN TABLE orders (id int) SERVER names;
 TABLE orders;
 SET client_min_messages = warning;
-
--- A second foreign table can be renamed without taking the name along.
-CREATE FOREIGN TABLE second (id int) SERVER names OPTIONS (table 'orders_2');
-ALTER TABLE second RENAME TO third;
-DROP FOREIGN TABLE orders, third;
-CREATE FOREIGN TABLE orders (id int) SERVER names;
-TABLE orders;
+BEGIN;
+CREATE FOREIGN TABLE once (id int) SERVER names;
+DROP FOREIGN TABLE once;
+CREATE FOREIGN TABLE once (id int) SERVER names;
+ROLLBACK;
 
 -- A rename that is rolled back gives nothing up.
 BEGIN;

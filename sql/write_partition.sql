@@ -23,7 +23,7 @@ SELECT bifang.create_table('wp', 'wp', 'all_transforms',
 	'i int, l bigint, s text, d date, ts timestamp, n numeric(20,4), u uuid, y bytea',
 	ARRAY['truncate(10, i)', 'bucket(l, 8)', 'truncate(3, s)', 'year(d)', 'hours(ts)', 'bucket(2, n)', 'bucket(16, u)', 'void(y)']) IS NOT NULL;
 CREATE FOREIGN TABLE all_transforms (i int, l bigint, s text, d date, ts timestamp, n numeric(20,4), u uuid, y bytea)
-	SERVER wp;
+	SERVER wp OPTIONS ("table" 'all_transforms');
 INSERT INTO all_transforms SELECT g - 50, g, 's' || g, '2020-01-01'::date - g * 100, '2020-01-01'::timestamp - g * interval '7 h',
 	g * 1.5, md5(g::text)::uuid, decode(md5(g::text), 'hex') FROM generate_series(1, 100) g;
 SELECT rows FROM bifang.commit('all_transforms');

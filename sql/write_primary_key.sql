@@ -118,9 +118,11 @@ SELECT * FROM bifang.check('parts') UNION ALL SELECT * FROM bifang.check('flat')
 SELECT DISTINCT tier FROM tiers;
 
 -- The three actions.
+CALL hand_over('flat', 'strict');
 SELECT failure($$INSERT INTO strict VALUES (1, 0, 'x')$$);
 SELECT failure($$INSERT INTO strict VALUES (-100, 0, 'x'), (-100, 0, 'y')$$);
 SELECT failure($$INSERT INTO strict VALUES (NULL, 0, 'x')$$);
+CALL hand_over('strict', 'flat');
 SELECT failure($$UPDATE flat SET id = 2 WHERE id = 1$$);
 SELECT failure($$UPDATE parts SET id = NULL WHERE id = 1$$);
 BEGIN;
@@ -226,7 +228,7 @@ CREATE SCHEMA pk_imported;
 IMPORT FOREIGN SCHEMA pk LIMIT TO (late) FROM SERVER pk INTO pk_imported;
 SELECT ftoptions FROM pg_foreign_table WHERE ftrelid = 'pk_imported.late'::regclass;
 SELECT bifang.set_primary_key('late', NULL);
-INSERT INTO pk_imported.late VALUES (1, 'b', 5);
+INSERT INTO late VALUES (1, 'b', 5);
 SELECT ftoptions FROM pg_foreign_table WHERE ftrelid = 'late'::regclass;
 
 -- The key survives a rename of the lake table, and a change of padding is refused.
@@ -250,7 +252,13 @@ GRANT ALL ON parent TO pk_other;
 GRANT INSERT ON flat, strict TO pk_other;
 SET ROLE pk_other;
 SELECT failure($$INSERT INTO flat VALUES (4, 0, 'x')$$);
+RESET ROLE;
+CALL hand_over('flat', 'strict');
+SET ROLE pk_other;
 SELECT failure($$INSERT INTO strict VALUES (4, 0, 'x')$$);
+RESET ROLE;
+CALL hand_over('strict', 'flat');
+SET ROLE pk_other;
 SELECT failure($$INSERT INTO parent VALUES (4, 0, 'x')$$);
 INSERT INTO parent VALUES (4, 0, 'x'), (6, 0, 'x') ON CONFLICT DO NOTHING RETURNING id;
 SELECT failure($$UPDATE parent SET id = 4$$);

@@ -51,12 +51,14 @@ SELECT failure($$CREATE FOREIGN TABLE no (x int[]) SERVER ty OPTIONS (partition_
 
 -- As JSON, which is how IMPORT declares structs: what is read can be written.
 CREATE FOREIGN TABLE as_json (id int, grid json, trip jsonb) SERVER ty OPTIONS ("table" 'lake');
+CALL hand_over('lake', 'as_json');
 BEGIN;
 INSERT INTO as_json SELECT id + 10000, grid, trip FROM as_json WHERE id < 100;
 SELECT differ('(SELECT id - 10000, grid, trip FROM lake WHERE id > 9000)', '(SELECT id, grid, trip FROM heap WHERE id < 100)');
 ROLLBACK;
 SELECT v, failure(format('INSERT INTO as_json (trip) VALUES (%L)', v)) FROM unnest(ARRAY['null', '[]', '{"x": 1}', '{"b": 1}', '{"big": 0.001}', '{"big": "1"}',
 	'{"stops": {}}', '{"stops": [{"m": 1}]}', '{"u": "x"}']) v;
+CALL hand_over('as_json', 'lake');
 
 -- Columns that come later; types that would leave rows unreadable.
 CREATE TABLE twin (id int, a int[], s text);
@@ -82,12 +84,16 @@ CALL both_do($$ALTER TABLE %s ADD d int NOT NULL DEFAULT 6 * 7, ADD b bool DEFAU
 	ADD bin bytea DEFAULT '\x00ff', ADD u uuid DEFAULT md5('')::uuid$$);
 CALL both_do('INSERT INTO %s (id, d, b) VALUES (4, 0, NULL)');
 CREATE FOREIGN TABLE narrow (id int) SERVER ty OPTIONS ("table" 'later');
+CALL hand_over('later', 'narrow');
 INSERT INTO narrow VALUES (5);
+CALL hand_over('narrow', 'later');
 INSERT INTO twin (id, tz) SELECT 5, tz FROM twin WHERE id = 1;
 SELECT (bifang.commit('later')).rows, bifang.roll('later') > 0 AS rolled, (bifang.offload('later')).ledgers > 0 AS offloaded;
 SELECT array_agg(id ORDER BY id) FROM later WHERE d = 42 AND b;
 SELECT tiers('later', 'twin');
+CALL hand_over('later', 'narrow');
 SELECT failure('ALTER TABLE narrow ADD b bool NOT NULL');
+CALL hand_over('narrow', 'later');
 
 -- Maps, required parts and partitions by a member, as other engines make them.
 CREATE FOREIGN TABLE theirs (m jsonb, s jsonb) SERVER ty;

@@ -94,8 +94,8 @@ def create(database, rest_port):
         s(f"CREATE SCHEMA {catalog}")
         for table in TABLES:
             name = f"{catalog}.{table}"
-            options = "OPTIONS (primary_key 'id', on_conflict 'update')" if table == "keyed" else ""
-            s(f"CREATE FOREIGN TABLE {name} (id int, v int) SERVER {catalog} {options}")
+            options = ", primary_key 'id', on_conflict 'update'" if table == "keyed" else ""
+            s(f"CREATE FOREIGN TABLE {name} (id int, v int) SERVER {catalog} OPTIONS (table '{table}'{options})")
             s(f"CREATE TABLE {name}_twin (id int {'PRIMARY KEY' if options else ''}, v int)")
             if table == "third" and database == "first":
                 s(f"SELECT bifang.set_property('{name}', 'format-version', '3')")

@@ -77,7 +77,7 @@ def random_changes(catalog: SqlCatalog) -> None:
     pgbench = [Path(os.environ["PGBIN"]) / "pgbench", "-n", "-c", "4", "-t", "150", "-f", WORKLOAD.with_suffix(".pgbench"), "keys"]
     check("the random changes", subprocess.run(pgbench, stdout=subprocess.DEVNULL, check=False).returncode, 0)
     for name in ("flat", "parts"):
-        sql(f"SELECT bifang.flush('{name}'); DROP FOREIGN TABLE {name}_main, {name}_strict")
+        sql(f"SELECT bifang.flush('{name}'); DROP FOREIGN TABLE {name}_main")
         table = catalog.load_table(f"public.{name}")
         added = {key for snapshot in table.snapshots() for key in snapshot.summary.additional_properties}
         check(f"{name}: PyIceberg reads the twin's rows", rows_of(table), sql(f"TABLE {name}_twin ORDER BY 1"))

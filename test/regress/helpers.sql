@@ -18,6 +18,13 @@ EXCEPTION WHEN OTHERS THEN
 		'HINT: ' || nullif(hint, '')), '"/[^"]*/', '"…/', 'g');
 END$$;
 
+-- Lets a second name write its lake table, in the writer's place.
+CREATE PROCEDURE hand_over(writer regclass, heir regclass) LANGUAGE plpgsql AS $$
+BEGIN
+	EXECUTE format('ALTER FOREIGN TABLE %s OPTIONS (ADD read_only ''true'')', writer);
+	EXECUTE format('ALTER FOREIGN TABLE %s OPTIONS (DROP read_only)', heir);
+END$$;
+
 -- A line of a plan without what depends on the server's version: the names of values that are known
 -- when the query runs, decimals of row counts, how deep a node lies.
 CREATE FUNCTION plan_line(line text) RETURNS text LANGUAGE sql AS $$

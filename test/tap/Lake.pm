@@ -13,7 +13,7 @@ use PostgreSQL::Test::Cluster;
 use PostgreSQL::Test::Utils;
 use Test::More;
 
-our @EXPORT = qw(rows_in_files lakes_in_store new_lake start_worker stop_worker build_forget start_forgetful crash crash_backends outcome start_script finish_script differences troubles);
+our @EXPORT = qw(hand_over rows_in_files lakes_in_store new_lake start_worker stop_worker build_forget start_forgetful crash crash_backends outcome start_script finish_script differences troubles);
 
 my $in_files = 0;
 
@@ -227,6 +227,13 @@ my $compare = q{
 	SELECT (SELECT count(*) FROM (SELECT * FROM %1$s EXCEPT ALL SELECT * FROM %2$s) x) || ' lost, ' ||
 		(SELECT count(*) FROM (SELECT * FROM %2$s EXCEPT ALL SELECT * FROM %1$s) x) || ' invented'
 };
+
+# The statements that let a second name write its lake table. The former writer is not managed afterwards.
+sub hand_over
+{
+	my ($writer, $heir) = @_;
+	return "ALTER TABLE $writer SET (managed = 'false', read_only = 'true'); ALTER TABLE $heir RESET (read_only);";
+}
 
 # "0 lost, 0 invented" of both tables, in one statement each.
 sub differences

@@ -33,7 +33,7 @@ sub start_outside
 		CREATE EXTENSION bifang_fdw;
 		CREATE SERVER cat FOREIGN DATA WRAPPER bifang_fdw OPTIONS ($options);
 		CREATE USER MAPPING FOR postgres SERVER cat ${\ ($mapping ? "OPTIONS ($mapping)" : '') };
-		CREATE FOREIGN TABLE t (i int, s text) SERVER cat;
+		CREATE FOREIGN TABLE t (i int, s text) SERVER cat OPTIONS ("table" 't');
 		CREATE TABLE twin (i int, s text)}) for qw(postgres other);
 	return $node;
 }

@@ -6,11 +6,9 @@
 -- have each of them once.
 SET client_min_messages = warning;
 CREATE FOREIGN TABLE flat (id int, v bigint) SERVER lake OPTIONS (primary_key 'id', on_conflict 'update');
-CREATE FOREIGN TABLE parts (id int, v bigint) SERVER lake OPTIONS (primary_key 'id', on_conflict 'update', partition_by 'bucket(3, v)');
+CREATE FOREIGN TABLE parts (id int, v bigint) SERVER lake OPTIONS (primary_key 'id', partition_by 'bucket(3, v)');
 CREATE TABLE flat_twin (id int PRIMARY KEY, v bigint);
 CREATE TABLE parts_twin (id int PRIMARY KEY, v bigint);
-CREATE FOREIGN TABLE flat_strict (id int, v bigint) SERVER lake OPTIONS (table 'flat');
-CREATE FOREIGN TABLE parts_strict (id int, v bigint) SERVER lake OPTIONS (table 'parts');
 CREATE FOREIGN TABLE flat_main (id int, v bigint) SERVER lake OPTIONS (table 'flat', ref 'main');
 CREATE FOREIGN TABLE parts_main (id int, v bigint) SERVER lake OPTIONS (table 'parts', ref 'main');
 INSERT INTO flat_twin SELECT g, 0 FROM generate_series(0, 199) g;
@@ -43,15 +41,21 @@ BEGIN
 		RETURN;
 	END IF;
 	IF what < 3 THEN
-		EXECUTE format('INSERT INTO %I SELECT id, $2 + n FROM unnest($1) WITH ORDINALITY x (id, n)', t) USING ids, v;
-		EXECUTE format('INSERT INTO %I SELECT id, $2 + max(n) FROM unnest($1) WITH ORDINALITY x (id, n) GROUP BY id
-			ON CONFLICT (id) DO UPDATE SET v = excluded.v', twin) USING ids, v;
+		FOREACH twin IN ARRAY ARRAY[t, twin] LOOP
+			EXECUTE format(CASE twin WHEN 'flat' THEN 'INSERT INTO %I SELECT id, $2 + n FROM unnest($1) WITH ORDINALITY x (id, n)'
+				ELSE 'INSERT INTO %I SELECT id, $2 + max(n) FROM unnest($1) WITH ORDINALITY x (id, n) GROUP BY id ORDER BY id
+					ON CONFLICT (id) DO UPDATE SET v = excluded.v' END, twin) USING ids, v;
+		END LOOP;
 		RETURN;
+	END IF;
+	-- Each plain INSERT into flat is an upsert, so only parts refuses a key.
+	IF what = 4 AND t = 'flat' THEN
+		what = 3;
 	END IF;
 	BEGIN
 		FOR r IN EXECUTE format(CASE what
 			WHEN 3 THEN 'INSERT INTO %I SELECT unnest($1), $4 ON CONFLICT DO NOTHING RETURNING NULL::int AS old, *'
-			WHEN 4 THEN 'INSERT INTO %s_strict VALUES ($2, $4) RETURNING NULL::int AS old, *'
+			WHEN 4 THEN 'INSERT INTO %I VALUES ($2, $4) RETURNING NULL::int AS old, *'
 			WHEN 5 THEN 'UPDATE %I SET id = $3, v = v + 1 WHERE id = $2 RETURNING $2 AS old, *'
 			WHEN 6 THEN 'DELETE FROM %I WHERE id IN ($2, $3) RETURNING id AS old, NULL::int AS id, v'
 			WHEN 7 THEN 'UPDATE %I SET v = v + 1 WHERE id + 0 = ANY ($1) RETURNING id AS old, *'

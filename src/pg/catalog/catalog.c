@@ -9,6 +9,7 @@
 #include "utils/syscache.h"
 
 #include "pg/catalog/remote/remote.h"
+#include "pg/catalog/tables/ownership.h"
 #include "pg/catalog/tables/walls.h"
 
 static void
@@ -58,6 +59,7 @@ bifang_catalog_lookup(const BifangOptions *o, Snapshot snap, BifangLakeTable *ou
 	if (!bifang_catalog_find_table(bifang_catalog_enter(o).name, o, snap, out))
 		return false;
 	check_name_is_as_old(o, snap, out);
+	bifang_check_binding(o, out);
 	return true;
 }
 

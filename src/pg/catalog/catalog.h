@@ -24,6 +24,7 @@
  * then filled but for metadata_location, which is NULL). Results are palloc'd. A catalog of another
  * database raises instead of false; one of this database that is another server's always. It is a
  * serialization failure if the snapshot shows an earlier foreign table's lake table of that name.
+ * Raises 42501 if the options are those of a foreign table that may not read it (ownership.h).
  */
 extern bool bifang_catalog_lookup(const BifangOptions *o, Snapshot snap, BifangLakeTable *out);
 /* For a table that a snapshot does not show. Raises a serialization failure if it exists by now. */

@@ -11,7 +11,7 @@
 #include "nodes/pg_list.h"
 #include "storage/itemptr.h"
 
-#include "pg/catalog/tables/aliases.h"
+#include "pg/catalog/tables/ownership.h"
 
 typedef struct BifangDropped
 {

@@ -23,8 +23,8 @@
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/archive.h"
 #include "pg/catalog/tables/catalog_reads.h"
+#include "pg/catalog/tables/ownership.h"
 #include "pg/catalog/travel.h"
-#include "pg/server/attempt.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -215,6 +215,9 @@ bifang_may_break_constraints(Oid relid, List *query)
 	if (!has_constraint && !(has_bounds && bifang_travel_is_on()))
 		return false;
 	bifang_options_get(relid, &o);
+	/* The writer does not check a second name's constraints. */
+	if (has_constraint && bifang_is_second_name(&o, &(BifangLakeTable){0}))
+		return true;
 	return (has_constraint &&
 			(o.bad_records == BF_BAD_NULL || o.out_of_range == BF_RANGE_NULL ||
 			 o.invalid_text == BF_INVALID_TEXT_NULL) &&
@@ -475,30 +478,9 @@ bifang_point_try_open(MemoryContext cxt, const BifangOptions *o, Snapshot snap, 
 	return open_point(cxt, o, snap, true, out);
 }
 
-static void
-get_options(void *arg)
-{
-	BifangOptions *o = arg;
-
-	bifang_options_get(o->relid, o);
-}
-
-/* A foreign table whose options cannot be read asks for nothing. */
 BifangThinAge
 bifang_thin_age(const BifangOptions *o)
 {
-	const BifangLakeTable named = {.ns = o->ns, .name = o->table};
-	List *bound =
-		o->ns != NULL && o->table != NULL ? bifang_tables_bound_to(&named, o->serverid) : NIL;
-	int64 seconds = o->thin_age;
-	ListCell *lc;
-
-	foreach (lc, bound)
-	{
-		BifangOptions other = {.relid = lfirst_oid(lc)};
-
-		if (other.relid != o->relid && bifang_attempt(get_options, &other) == NULL)
-			seconds = Max(seconds, other.thin_age);
-	}
-	return (BifangThinAge){seconds > 0 ? seconds : bifang_worker_thin_age_s, seconds > 0};
+	return (BifangThinAge){o->thin_age > 0 ? o->thin_age : bifang_worker_thin_age_s,
+						   o->thin_age > 0};
 }

@@ -14,6 +14,7 @@
 #include "catalog/dependency.h"
 #include "catalog/namespace.h"
 #include "catalog/pg_class.h"
+#include "catalog/pg_foreign_table.h"
 #include "catalog/pg_namespace.h"
 #include "commands/event_trigger.h"
 #include "fmgr.h"
@@ -39,6 +40,7 @@
 #include "pg/ddl/tables/rename.h"
 #include "pg/ddl/tables/restore.h"
 #include "pg/ddl/tables/restore_begin.h"
+#include "pg/ddl/tables/writers.h"
 #include "pg/scan/source/log_tables.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
@@ -67,6 +69,7 @@ note_name(Oid relid)
 
 	if (!bifang_table_is_ours(relid))
 		return;
+	bifang_writers_note(relid);
 	bifang_foreach (Altered, altered, transaction.altered)
 		if (altered->relid == relid)
 			return;
@@ -111,6 +114,8 @@ bifang_ddl_follow_object(ObjectAccessType access, Oid class, Oid object, int col
 		return;
 	if (access == OAT_POST_ALTER && class == RelationRelationId)
 		note_name(object);
+	else if (access == OAT_POST_ALTER && class == ForeignTableRelationId)
+		bifang_writers_note(object);
 	else if (access == OAT_POST_ALTER && class == NamespaceRelationId)
 		note_names_in_schema(object);
 	else if (access == OAT_DROP && class == RelationRelationId &&
@@ -188,6 +193,7 @@ end_command(const Node *command)
 	List *altered = transaction.altered;
 
 	transaction.altered = NIL;
+	bifang_writers_follow();
 	bifang_foreach (const Altered, a, altered)
 		if (bifang_table_is_ours(a->relid))
 			bifang_follow_rename(a->relid, a->old);

@@ -55,7 +55,7 @@ bifangPlanForeignModify(PlannerInfo *root, ModifyTable *plan, Index result_relat
 
 	bifang_check_ctid_returned(root, result_relation);
 	bifang_options_get(rte->relid, &o);
-	if (!bifang_table_is_managed(&o) && (plan->operation != CMD_INSERT || !may_take_rows(&o)))
+	if (plan->operation != CMD_INSERT || (!bifang_options_show_present(&o) && !may_take_rows(&o)))
 		bifang_table_check_managed(&o, bifang_modify_verb(plan->operation));
 	if (plan->operation == CMD_INSERT &&
 		((plan->onConflictAction == ONCONFLICT_NONE && o.on_conflict == BF_CONFLICT_ERROR) ||

@@ -97,7 +97,7 @@ bifang_job_history_begin_asked(Oid relid)
 	BifangTable t;
 
 	bifang_options_get(relid, &t.options);
-	if (!bifang_table_is_managed(&t.options) || bifang_options_outside(&t.options))
+	if (!bifang_options_show_present(&t.options) || bifang_options_outside(&t.options))
 		return (BifangJobHistory){InvalidOid};
 	bifang_commit_open(relid, &t);
 	return has_short_history(&t) ? begin(&t, true) : (BifangJobHistory){InvalidOid};

@@ -46,9 +46,8 @@ extern Datum bifang_lake_row(FunctionCallInfo fcinfo, Datum *values, bool *nulls
 extern List *bifang_tables_of(Oid relid);
 /* Is it a foreign table of ours whose lake table this database maintains? */
 extern bool bifang_relation_is_managed(Oid relid);
-/* The worker looks after a lake table through its oldest foreign table alone. Raises for another.
- */
-extern void bifang_check_is_oldest(Oid relid, const char *hint);
+/* Raises if the relation is a second name for a lake table. */
+extern void bifang_relation_check_writer(Oid relid, const char *verb);
 /* The name that regclass shows. */
 extern char *bifang_relation_text(Oid relid);
 

@@ -19,6 +19,7 @@
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 
+#include "pg/catalog/tables/bound.h"
 #include "pg/maintain/lake.h"
 #include "pg/server/lists.h"
 #include "pg/server/version.h"
@@ -33,6 +34,15 @@ bifang_relation_is_managed(Oid relid)
 		return false;
 	bifang_options_get(relid, &o);
 	return bifang_table_is_managed(&o);
+}
+
+void
+bifang_relation_check_writer(Oid relid, const char *verb)
+{
+	BifangOptions o;
+
+	if (bifang_binding_options(relid, &o) && bifang_options_show_present(&o))
+		bifang_table_check_writer(&o, verb);
 }
 
 static void
@@ -74,26 +84,4 @@ char *
 bifang_relation_text(Oid relid)
 {
 	return DatumGetCString(DirectFunctionCall1(regclassout, ObjectIdGetDatum(relid)));
-}
-
-void
-bifang_check_is_oldest(Oid relid, const char *hint)
-{
-	BifangOptions own;
-
-	bifang_options_get(relid, &own);
-	bifang_foreach_oid (other, bifang_foreign_tables(own.serverid))
-	{
-		BifangOptions o;
-
-		if (other == relid)
-			return;
-		bifang_options_get(other, &o);
-		if (o.worker && bifang_table_is_managed(&o) && o.ns != NULL && o.table != NULL &&
-			strcmp(o.ns, own.ns) == 0 && strcmp(o.table, own.table) == 0)
-			ereport(ERROR, (errcode(ERRCODE_OBJECT_IN_USE),
-							errmsg("lake table %s.%s is maintained through foreign table \"%s\"",
-								   o.ns, o.table, get_rel_name(o.relid)),
-							errhint("%s", hint)));
-	}
 }

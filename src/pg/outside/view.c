@@ -13,6 +13,7 @@
  */
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/catalog_reads.h"
+#include "pg/catalog/tables/ownership.h"
 #include "pg/server/cache.h"
 #include "pg/table/commit/catalogs.h"
 #include "pg/outside/internal.h"
@@ -55,6 +56,7 @@ typedef struct Answer
 	TimestampTz asked_at;
 	TimestampTz statement;	/* when the statement that asked began */
 	uint64 options_version; /* of WATCHED, when the answer came */
+	bool is_unconfirmed; /* the catalog has not shown the table, as before its creation arrives */
 } Answer;
 
 /* In TopMemoryContext. */
@@ -269,6 +271,8 @@ ask(const BifangOptions *o, const BifangLakeTable *row, const BfIceTable *t, Ans
 	}
 	else if (s.uuid != NULL && bifang_outside_is_newest(o, row))
 		bifang_search_refuse(&s);
+	else
+		now.is_unconfirmed = true;
 	if (s.loaded.outside.metadata != NULL &&
 		(base_version == NULL || now.version == NULL || strcmp(now.version, base_version) != 0))
 		now.view_path = write_view(&s, a, t, &now.is_provisional);
@@ -315,6 +319,9 @@ find_view(const BifangOptions *o, const BifangLakeTable *row, const BfIceTable *
 		answer = ask(o, row, t, answer);
 	for (int n_waits = 0; is_behind(answer, t, seen) && bifang_outside_wait(o, &n_waits);)
 		answer = ask(o, row, t, answer);
+	/* Without the catalog's word for the user's mapping, the local copy is its owner's alone. */
+	if (answer->is_unconfirmed && OidIsValid(o->relid))
+		bifang_check_lake_owner(row, bifang_relation_owner(o->relid));
 	path = pstrdup(answer->view_path != NULL ? answer->view_path : row->metadata_location);
 	bifang_pin_put(snap, key, path, strlen(path));
 	return path;

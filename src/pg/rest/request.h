@@ -21,7 +21,7 @@
 
 #include "iceberg/serve/errors.h"
 #include "iceberg/spec/json.h"
-#include "pg/catalog/tables/aliases.h"
+#include "pg/catalog/tables/ownership.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/server/error.h"
 #include "pg/server/spi.h"

@@ -426,7 +426,6 @@ bifang_rest_take_name(BifangRest *r, BifangName name, const BifangRestTable *ren
 	bifang_rest_check_all_rows(r, &t->table, waiting);
 	if (!OidIsValid(managed) && t->table.row.creator != NULL)
 		managed = bifang_rest_create_relation(r, &t->table.row);
-	bifang_name_give(&t->table.row, name);
 	/* A table inherits in a swap, and from a dropped table. A new scratch table does not. */
 	bifang_foreach (const Former, f, OidIsValid(managed) ? formers : NIL)
 		if (renamed != NULL || bifang_name_equal(f->bound_to, name))

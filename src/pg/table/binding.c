@@ -16,6 +16,7 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/point.h"
 #include "pg/catalog/rows/rows.h"
+#include "pg/catalog/tables/ownership.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/server/cache.h"
 #include "pg/server/columns.h"
@@ -119,6 +120,7 @@ bind_table(Kept *k, Relation rel, const char *verb)
 	bifang_options_check_write(&t->options);
 	bifang_catalog_check_adopted();
 	bifang_table_open_locked(t, BIFANG_TABLE_WRITE, CurrentMemoryContext);
+	bifang_table_check_writer(&t->options, verb); /* of the table that was locked */
 	/* Rows that could never leave the log are refused now, not when they are to. */
 	if (bf_ice_can_commit(t->ice, &err) != BF_OK)
 	{
@@ -192,7 +194,7 @@ lock_again(const BifangCacheEntry *entry)
 		return false;
 	catalog = bifang_catalog_enter(&t->options).name;
 	(void) bifang_lock_table(t->row.id, BIFANG_TABLE_WRITE);
-	if (is_same_row(t, catalog, GetLatestSnapshot()) &&
+	if (is_same_row(t, catalog, GetLatestSnapshot()) && bifang_is_writer(t->options.relid, &t->row) &&
 		(!IsolationUsesXactSnapshot() || is_same_row(t, catalog, GetTransactionSnapshot())) &&
 		entry->version == bifang_cache_version(bindings.watched))
 		return true;

@@ -19,10 +19,14 @@
 #include "pg/catalog/restoring.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/store/access.h"
+#include "pg/catalog/tables/bound.h"
+#include "pg/catalog/tables/ownership.h"
+#include "pg/server/dump_script.h"
 #include "pg/server/encoding.h"
 #include "pg/server/files.h"
 #include "pg/server/preload.h"
 #include "pg/server/remove.h"
+#include "pg/server/sql.h"
 #include "pg/server/storage/listing.h"
 #include "pg/server/version.h"
 #include "pg/table/owner/lease.h"
@@ -31,9 +35,44 @@
 bool
 bifang_table_is_managed(const BifangOptions *o)
 {
-	return o->format->lake && o->location == NULL && !o->remote_catalog &&
-		   o->as_of_snapshot == NULL && o->as_of_timestamp == NULL && o->ref == NULL &&
-		   o->changes_since == NULL;
+	BifangLakeTable row;
+
+	return bifang_options_show_present(o) && !bifang_is_second_name(o, &row);
+}
+
+/* A restore loads a new lake table through its widest foreign table, which need not be the writer.
+ */
+static bool
+loads_dump(Oid relid)
+{
+	const BifangRestoring *r = bifang_dump_loads(relid) ? bifang_restoring_find(relid) : NULL;
+
+	return r != NULL && r->state == BIFANG_RESTORING_LOADING;
+}
+
+void
+bifang_table_check_writer(const BifangOptions *o, const char *verb)
+{
+	BifangLakeTable row;
+	Oid writer;
+
+	if (!bifang_is_second_name(o, &row))
+		return;
+	bifang_check_binding(o, &row);
+	if (loads_dump(o->relid))
+		return;
+	writer = bifang_lake_writer(&row);
+	ereport(ERROR,
+			(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+			 errmsg("cannot %s foreign table \"%s\"", verb, get_rel_name(o->relid)),
+			 errdetail("It is a read-only second name for lake table %s.%s.", row.ns, row.name),
+			 OidIsValid(writer)
+				 ? errhint("Use foreign table %s, which writes the lake table.",
+						   bifang_qualified_name(writer))
+				 : errhint("No foreign table writes the lake table. To let this one, run ALTER "
+						   "FOREIGN TABLE %s OPTIONS (%s).",
+						   bifang_qualified_name(o->relid),
+						   o->read_only ? "DROP read_only" : "ADD read_only 'false'")));
 }
 
 void
@@ -61,7 +100,10 @@ bifang_table_check_managed(const BifangOptions *o, const char *verb)
 	else if (o->changes_since != NULL)
 		why = "Its options show changes of the lake table.";
 	else if (o->location == NULL)
+	{
+		bifang_table_check_writer(o, verb);
 		return;
+	}
 	ereport(
 		ERROR,
 		(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),

@@ -29,9 +29,13 @@ extern void bifang_table_open_named(BifangTable *out, Snapshot snap);
 extern void bifang_table_lock(const BifangOptions *o, BifangTableLock mode, BifangLakeTable *row);
 /* The same with all that it is; out->options are given. */
 extern void bifang_table_open_locked(BifangTable *out, BifangTableLock mode, MemoryContext cxt);
-/* Is it, by its options? The other one raises that refusal: `verb` is "insert into", "commit". */
+/* Can the lake table be written and maintained through these options? They must show its present
+ * rows, and not be those of a second name. The other function raises that refusal: `verb` is
+ * "insert into", "commit". */
 extern bool bifang_table_is_managed(const BifangOptions *o);
 extern void bifang_table_check_managed(const BifangOptions *o, const char *verb);
+/* Raises only for a second name (catalog/tables/ownership.h). */
+extern void bifang_table_check_writer(const BifangOptions *o, const char *verb);
 
 /* A table that this database made says so by the mark in its directory; one that nobody has marked
  * yet by a property. Another one's (the database was copied, or the table was registered) is

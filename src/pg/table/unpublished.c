@@ -75,7 +75,7 @@ bifang_main_lacks(Oid relid, Snapshot then)
 	bool lacks;
 
 	bifang_options_get(relid, &o);
-	lacks = bifang_table_is_managed(&o) && bifang_catalog_lookup(&o, now, &row) &&
+	lacks = bifang_options_show_present(&o) && bifang_catalog_lookup(&o, now, &row) &&
 			(lacks_deletes(row.id, then, now) || lacking_rows(&row, then) != NIL);
 	UnregisterSnapshot(now);
 	bifang_scratch_end(scratch);

@@ -28,7 +28,7 @@ step sp1	{ SAVEPOINT s; }
 step d1		{ DELETE FROM t WHERE id IN (1, 3); }
 step u1		{ UPDATE t SET v = v + id % 2; }
 step back1	{ UPDATE t SET v = 0; }
-step t1		{ TRUNCATE same; }
+step t1		{ TRUNCATE t; }
 step h1		{ SELECT count(*) FROM heap; }
 step i1		{ INSERT INTO t VALUES (5, 0); INSERT INTO heap VALUES (5); }
 step m1		{ SELECT rows FROM bifang.commit('t'); }

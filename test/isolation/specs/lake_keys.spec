@@ -3,8 +3,7 @@
 setup
 {
 	CREATE SERVER iso FOREIGN DATA WRAPPER bifang_fdw;
-	CREATE FOREIGN TABLE t (id int, v int) SERVER iso OPTIONS (primary_key 'id', on_conflict 'update');
-	CREATE FOREIGN TABLE strict (id int, v int) SERVER iso OPTIONS (table 't');
+	CREATE FOREIGN TABLE t (id int, v int) SERVER iso OPTIONS (primary_key 'id');
 	INSERT INTO t VALUES (1, 0);
 	SELECT rows FROM bifang.flush('t');
 }
@@ -12,7 +11,7 @@ setup { INSERT INTO t VALUES (2, 0); }
 
 teardown
 {
-	DROP FOREIGN TABLE t, strict;
+	DROP FOREIGN TABLE t;
 	SELECT bifang.drop_table('iso', 'public', 't', true);
 	DROP SERVER iso;
 }
@@ -20,8 +19,8 @@ teardown
 session s1
 step b1		{ BEGIN; }
 step sp1	{ SAVEPOINT s; }
-step new1	{ INSERT INTO t VALUES (3, 1); }
-step all1	{ INSERT INTO t VALUES (4, 1), (1, 1), (2, 1); }
+step new1	{ INSERT INTO t VALUES (3, 1) ON CONFLICT (id) DO UPDATE SET v = excluded.v; }
+step all1	{ INSERT INTO t VALUES (4, 1), (1, 1), (2, 1) ON CONFLICT (id) DO UPDATE SET v = excluded.v; }
 step d1		{ DELETE FROM t WHERE id = 1; }
 step u1		{ UPDATE t SET id = 3 WHERE id = 2; }
 step o1		{ SELECT rows FROM bifang.flush('t'); }
@@ -32,10 +31,10 @@ step r1		{ SELECT string_agg(t::text, ' ' ORDER BY id) FROM t; }
 session s2
 step rr2	{ BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM t; }
 step ser2	{ BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT count(*) FROM t; }
-step up2	{ INSERT INTO t VALUES (3, 2); }
-step old2	{ INSERT INTO t VALUES (1, 2), (2, 2); }
-step err2	{ INSERT INTO strict VALUES (3, 2); }
-step one2	{ INSERT INTO strict VALUES (1, 2); }
+step up2	{ INSERT INTO t VALUES (3, 2) ON CONFLICT (id) DO UPDATE SET v = excluded.v; }
+step old2	{ INSERT INTO t VALUES (1, 2), (2, 2) ON CONFLICT (id) DO UPDATE SET v = excluded.v; }
+step err2	{ INSERT INTO t VALUES (3, 2); }
+step one2	{ INSERT INTO t VALUES (1, 2); }
 step skip2	{ INSERT INTO t VALUES (3, 2), (5, 2) ON CONFLICT DO NOTHING RETURNING id; }
 step u2		{ UPDATE t SET v = v + 10; }
 step key2	{ SELECT * FROM t WHERE id IN (1, 2, 3) ORDER BY id; }

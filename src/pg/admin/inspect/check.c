@@ -37,6 +37,8 @@
 
 #include "lake/inspect/ledger.h"
 #include "pg/catalog/cache.h"
+#include "pg/catalog/tables/bound.h"
+#include "pg/catalog/tables/ownership.h"
 #include "pg/maintain/gc/gc.h"
 #include "pg/maintain/backlog.h"
 #include "pg/maintain/lake.h"
@@ -242,6 +244,24 @@ check_table(Oid relid, ReturnSetInfo *rsinfo, const char *partition)
 					   error->hint != NULL ? bifang_to_utf8(error->hint) : "");
 }
 
+/* A second name may lack columns, so its lake table is checked through the writer. Returns
+ * InvalidOid if there is none. */
+static Oid
+checked_in_place_of(Oid relid)
+{
+	BifangLakeTable row;
+	BifangOptions o;
+
+	if (!bifang_binding_options(relid, &o) || !bifang_options_show_present(&o) ||
+		!bifang_is_second_name(&o, &row))
+		return relid;
+	bifang_table_check_owner(relid);
+	if (!OidIsValid(bifang_lake_writer(&row)))
+		ereport(WARNING, (errmsg("lake table %s.%s is not checked", row.ns, row.name),
+						  errdetail("No foreign table writes it.")));
+	return bifang_lake_writer(&row);
+}
+
 Datum
 bifang_check(PG_FUNCTION_ARGS)
 {
@@ -249,7 +269,8 @@ bifang_check(PG_FUNCTION_ARGS)
 	List *tables;
 
 	InitMaterializedSRF(fcinfo, 0);
-	tables = bifang_tables_of(relid);
+	relid = checked_in_place_of(relid);
+	tables = OidIsValid(relid) ? bifang_tables_of(relid) : NIL;
 	bifang_foreach_oid (one, tables)
 	{
 		const BifangScratch scratch = bifang_scratch_begin("bifang check");

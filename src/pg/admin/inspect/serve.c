@@ -7,20 +7,24 @@
  *   bifang.serve_ranges     record batches of a live ledger, as they are stored
  *
  * Each answers as its statement's snapshot has it, so a reader keeps one transaction open. They
- * show all columns of all rows, deleted ones too; hence they ask for USAGE on the server, with
- * which one could bind a foreign table to any state of the table anyway. The other end is
+ * show all columns of all rows, deleted ones too; hence they serve only the tables that the caller
+ * owns, or a member of pg_read_all_data, which reads the log's tables anyway. The other end is
  * pg/scan/source/lake/served.c.
  */
 #include "pg/catalog/show.h"
 
+#include "catalog/pg_authid.h"
 #include "miscadmin.h"
+#include "utils/acl.h"
 #include "utils/builtins.h"
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
 #include "read/readers/ledger_schema.h"
 #include "log/ledger/remote_batches.h"
+#include "pg/catalog/catalog.h"
 #include "pg/catalog/point.h"
+#include "pg/catalog/tables/ownership.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/catalog/travel.h"
 #include "pg/maintain/lake.h"
@@ -54,11 +58,25 @@ take_namespace(FunctionCallInfo fcinfo, BifangOptions *o)
 	Assert(bifang_options_own(o));
 }
 
+static bool
+may_be_served(const BifangLakeTable *row)
+{
+	return has_privs_of_role(GetUserId(), ROLE_PG_READ_ALL_DATA) ||
+		   bifang_lake_is_owned_by(row, GetUserId());
+}
+
 static void
 take_table(FunctionCallInfo fcinfo, BifangOptions *o, BifangPoint *point)
 {
+	BifangLakeTable row;
+
 	take_namespace(fcinfo, o);
 	o->table = text_to_cstring(PG_GETARG_TEXT_PP(2));
+	if (bifang_catalog_lookup(o, GetActiveSnapshot(), &row) && !may_be_served(&row))
+		ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
+						errmsg("permission denied to serve lake table %s.%s", row.ns, row.name),
+						errdetail("A remote reader needs the privileges of the table's owner, or of "
+								  "pg_read_all_data.")));
 	bifang_point_open(CurrentMemoryContext, o, GetActiveSnapshot(), point);
 	Assert(point->table_id != 0);
 }
@@ -83,7 +101,7 @@ list_table(void *arg, const BifangLakeTable *row)
 {
 	Listing *l = arg;
 
-	if (strcmp(row->catalog, l->catalog) == 0 && strcmp(row->ns, l->ns) == 0)
+	if (strcmp(row->catalog, l->catalog) == 0 && strcmp(row->ns, l->ns) == 0 && may_be_served(row))
 	{
 		bifang_show(&l->rows, CStringGetTextDatum(row->name));
 		bifang_show_text(&l->rows, row->metadata_location);

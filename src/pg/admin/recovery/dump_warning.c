@@ -27,7 +27,7 @@ has_lake_tables(Oid serverid)
 		BifangOptions o = server;
 
 		bifang_option_take(GetForeignTable(relid)->options, BF_ON_TABLE, &o);
-		if (bifang_table_is_managed(&o))
+		if (bifang_options_show_present(&o))
 			return true;
 	}
 	return false;

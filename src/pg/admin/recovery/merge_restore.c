@@ -14,7 +14,7 @@
 #include "pg/catalog/replaced.h"
 #include "pg/catalog/restoring.h"
 #include "pg/catalog/rows/rows.h"
-#include "pg/catalog/tables/aliases.h"
+#include "pg/catalog/tables/ownership.h"
 #include "pg/ddl/tables/renew.h"
 #include "pg/server/dump_script.h"
 #include "pg/server/lists.h"
@@ -58,13 +58,17 @@ merge_table(const TriggerData *trigger)
 	return NULL;
 }
 
+/* The rows of release 0.6 and before have names that nothing uses. In a parallel restore, a record
+ * can arrive after the end of the data has been taken for that of a dump without records. */
 static HeapTuple
-merge_alias(const TriggerData *trigger)
+merge_ownership(const TriggerData *trigger)
 {
-	const BifangName name = {value_of(trigger, "namespace"), value_of(trigger, "name")};
-	const int64 holder = bifang_alias_holder(value_of(trigger, "catalog_name"), name);
+	const int64 id = pg_strtoint64(value_of(trigger, "table_id"));
 
-	return holder != 0 && bifang_restoring_made(holder) ? NULL : trigger->tg_trigtuple;
+	if (!bifang_is_ownership_record(id, value_of(trigger, "catalog_name")))
+		return NULL;
+	bifang_ownership_forget(id);
+	return trigger->tg_trigtuple;
 }
 
 /* The dump knows a catalog's owner. But a renamed server has made its new tables in a catalog of
@@ -102,6 +106,21 @@ pause_statement(const TriggerData *trigger)
 	return trigger->tg_trigtuple;
 }
 
+/* An engine's table arrives through the SQL catalog. Without a record of its ownership, it would
+ * belong to any foreign table that has waited for its name. */
+static void
+give_to_server(const TriggerData *trigger)
+{
+	const BifangLakeTable row = {.id = pg_strtoint64(value_of(trigger, "table_id")),
+								 .catalog = value_of(trigger, "catalog_name"),
+								 .ns = value_of(trigger, "table_namespace"),
+								 .name = value_of(trigger, "table_name")};
+	BifangLakeTable other;
+
+	if (!bifang_catalog_table_now(row.id, &other))
+		bifang_ownership_give(&row, InvalidOid);
+}
+
 Datum
 bifang_merge_restore(PG_FUNCTION_ARGS)
 {
@@ -113,7 +132,11 @@ bifang_merge_restore(PG_FUNCTION_ARGS)
 						errmsg("bifang.merge_restore() must be called as trigger")));
 	relid = RelationGetRelid(trigger->tg_relation);
 	if (!bifang_dump_loads(relid))
+	{
+		if (TRIGGER_FIRED_FOR_ROW(trigger->tg_event) && relid == bifang_rows_relid("iceberg_tables"))
+			give_to_server(trigger);
 		return PointerGetDatum(trigger->tg_trigtuple);
+	}
 	if (!TRIGGER_FIRED_FOR_ROW(trigger->tg_event))
 	{
 		if (has_new_tables())
@@ -125,5 +148,5 @@ bifang_merge_restore(PG_FUNCTION_ARGS)
 	if (relid == bifang_rows_relid("iceberg_tables"))
 		return PointerGetDatum(merge_table(trigger));
 	return PointerGetDatum(relid == bifang_rows_relid("catalog") ? merge_catalog(trigger)
-																 : merge_alias(trigger));
+																 : merge_ownership(trigger));
 }

@@ -36,6 +36,7 @@
 #include "pg/catalog/rows/rows.h"
 #include "pg/ddl/options/alter.h"
 #include "pg/ddl/tables/restore_begin.h"
+#include "pg/ddl/tables/writers.h"
 #include "pg/server/attempt.h"
 #include "pg/server/dump_script.h"
 #include "pg/server/lists.h"
@@ -157,8 +158,10 @@ bifang_dumps_note_statement(const PlannedStmt *stmt)
 	if (sequence != bifang_rows_find("ledger_id_seq"))
 		return;
 	bifang_restoring_end_data();
-	if (superuser())
-		convert_tables();
+	if (!superuser())
+		return;
+	convert_tables();
+	bifang_writers_record_all();
 }
 
 /* Commands ------------------------------------------------------------------------------------- */

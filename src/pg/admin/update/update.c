@@ -24,6 +24,7 @@
 #include "pg/catalog/work/work.h"
 #include "pg/ddl/tables/fixed_time.h"
 #include "pg/ddl/tables/names.h"
+#include "pg/ddl/tables/writers.h"
 #include "pg/ingest/mirrors.h"
 #include "pg/maintain/amend.h"
 #include "pg/maintain/publish.h"
@@ -102,6 +103,7 @@ migrate(void)
 
 	bifang_old_rows_link(BIFANG_OLD_ROWS_UPDATE);
 	of_0_2 = bifang_old_options_convert();
+	bifang_writers_record_all();
 	/* A table that cannot be read says so at its next flush. */
 	bifang_foreach_oid (relid, of_0_2)
 		(void) bifang_attempt(allow_pending_deletes, &relid);

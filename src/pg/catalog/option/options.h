@@ -82,7 +82,15 @@ bifang_options_own(const BifangOptions *o)
 	return o->format->lake && o->location == NULL && !o->remote_catalog;
 }
 
-/* Is it moreover the local copy of a table in an outside catalog (pg/outside/README.md)? */
+/* Do the options show a lake table's present rows, and not an earlier state, a branch or changes? */
+static inline bool
+bifang_options_show_present(const BifangOptions *o)
+{
+	return bifang_options_own(o) && o->as_of_snapshot == NULL && o->as_of_timestamp == NULL &&
+		   o->ref == NULL && o->changes_since == NULL;
+}
+
+/* Is it the local copy of a table in an outside catalog (pg/outside/README.md)? */
 static inline bool
 bifang_options_outside(const BifangOptions *o)
 {

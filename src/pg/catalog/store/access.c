@@ -12,9 +12,9 @@
 #include "utils/memutils.h"
 #include "utils/syscache.h"
 
-#include "base/sort.h"
 #include "pg/catalog/option/logins.h"
 #include "pg/catalog/tables/catalog_reads.h"
+#include "pg/catalog/tables/ownership.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/server/activity.h"
 #include "pg/server/cache.h"
@@ -28,15 +28,6 @@
 	(BIFANG_WATCH_SERVERS | BIFANG_WATCH_MAPPINGS | BIFANG_WATCH_FOREIGN_TABLES | \
 	 BIFANG_WATCH_ROLES)
 #define ACCESSES_MAX 256
-
-/* A foreign table that names a lake table. */
-typedef struct Bound
-{
-	Oid serverid;
-	Oid relid;
-	const char *ns;
-	const char *table;
-} Bound;
 
 /* In TopMemoryContext. A store is never freed, since caches and threads may still point to it. */
 static List *stores = NIL;
@@ -136,87 +127,6 @@ has_mapping(Oid serverid, Oid userid)
 								 ObjectIdGetDatum(serverid));
 }
 
-static Bound *
-bound_of(Oid relid, MemoryContext cxt)
-{
-	const ForeignTable *table = GetForeignTable(relid);
-	Bound *b = MemoryContextAlloc(cxt, sizeof *b);
-
-	*b = (Bound){table->serverid, relid, "", ""};
-	bifang_foreach (DefElem, option, table->options)
-		if (strcmp(option->defname, "namespace") == 0)
-			b->ns = MemoryContextStrdup(cxt, defGetString(option));
-		else if (strcmp(option->defname, "table") == 0)
-			b->table = MemoryContextStrdup(cxt, defGetString(option));
-	return b;
-}
-
-static int
-compare_names(const Bound *a, const Bound *b)
-{
-	int order = strcmp(a->table, b->table);
-
-	return order != 0 ? order : strcmp(a->ns, b->ns);
-}
-
-static int
-compare_bound(const ListCell *x, const ListCell *y)
-{
-	const Bound *a = lfirst(x);
-	const Bound *b = lfirst(y);
-	int order = compare_names(a, b);
-
-	return order != 0 ? order : (a->relid > b->relid) - (a->relid < b->relid);
-}
-
-/* All foreign tables, sorted by lake name. Garbage removal asks for every row of the catalog. */
-static List *
-bound_tables(void)
-{
-	static BifangCache cache = {WATCHED, 1};
-	const uint64 version = bifang_cache_version(WATCHED);
-	const BifangCacheEntry *entry = bifang_cache_find(&cache, "");
-	List *bound = NIL;
-	MemoryContext cxt;
-
-	if (entry != NULL)
-		return entry->value;
-	cxt = AllocSetContextCreate(CurrentMemoryContext, "bifang bound tables", ALLOCSET_SMALL_SIZES);
-	bifang_foreach_oid (relid, bifang_foreign_tables(InvalidOid))
-	{
-		Bound *b;
-		MemoryContext old;
-
-		if (!SearchSysCacheExists1(FOREIGNTABLEREL, ObjectIdGetDatum(relid)))
-			continue; /* dropped just now */
-		b = bound_of(relid, cxt);
-		old = MemoryContextSwitchTo(cxt);
-		bound = lappend(bound, b);
-		MemoryContextSwitchTo(old);
-	}
-	list_sort(bound, compare_bound);
-	return bifang_cache_put(&cache, "", version, bound, cxt)->value;
-}
-
-List *
-bifang_tables_bound_to(const BifangLakeTable *row, Oid serverid)
-{
-	const Bound key = {.ns = row->ns, .table = row->name};
-	const List *bound = bound_tables();
-	List *relids = NIL;
-	int at;
-
-	BF_SEARCH(int, at, list_length(bound), i, compare_names(list_nth(bound, i), &key) < 0);
-	for (; at < list_length(bound) && compare_names(list_nth(bound, at), &key) == 0; at++)
-	{
-		const Bound *b = list_nth(bound, at);
-
-		if (b->serverid == serverid && SearchSysCacheExists1(RELOID, ObjectIdGetDatum(b->relid)))
-			relids = lappend_oid(relids, b->relid);
-	}
-	return relids;
-}
-
 static Oid
 user_of_server(Oid serverid)
 {
@@ -229,13 +139,10 @@ user_of_server(Oid serverid)
 Oid
 bifang_user_of_row(const BifangLakeTable *row, Oid serverid)
 {
-	bifang_foreach_oid (relid, bifang_tables_bound_to(row, serverid))
-	{
-		Oid owner = bifang_relation_owner(relid);
+	const Oid owner = bifang_lake_owner(row);
 
-		if (has_mapping(serverid, owner) || has_mapping(serverid, InvalidOid))
-			return owner;
-	}
+	if (OidIsValid(owner) && (has_mapping(serverid, owner) || has_mapping(serverid, InvalidOid)))
+		return owner;
 	return user_of_server(serverid);
 }
 

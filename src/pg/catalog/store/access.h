@@ -18,11 +18,6 @@
 #include "pg/catalog/tables/tables.h"
 #include "pg/server/storage/storage.h"
 
-/*
- * Returns the OIDs of the server's foreign tables that name this lake table, oldest first;
- * palloc'd.
- */
-extern List *bifang_tables_bound_to(const BifangLakeTable *row, Oid serverid);
 /* Returns the role whose user mapping on the server is used for work on this lake table. */
 extern Oid bifang_user_of_row(const BifangLakeTable *row, Oid serverid);
 

@@ -9,6 +9,7 @@
 #include "utils/builtins.h"
 
 #include "base/names.h"
+#include "utils/lsyscache.h"
 #include "pg/catalog/rows/release.h"
 #include "pg/catalog/rows/mapper.h"
 #include "pg/catalog/tables/engine_views.h"
@@ -35,6 +36,12 @@ typedef struct Row
 static const Size columns[] = {AT(t.catalog), AT(t.ns), AT(t.name), AT(location), AT(previous),
 							   AT(type),	  AT(t.id), AT(t.uuid), AT(made_by),  AT(t.creator)};
 static const BifangFields fields = BIFANG_FIELDS("iceberg_tables", Row, BIFANG_NO_MEMBER, columns);
+
+BifangName
+bifang_name_of_relation(Oid relid)
+{
+	return (BifangName){get_namespace_name(get_rel_namespace(relid)), get_rel_name(relid)};
+}
 
 static void
 open_named(BifangCursor *c, const BifangLakeTable *t, Snapshot snap, LOCKMODE lock)
@@ -176,6 +183,20 @@ bifang_catalog_table_by_id(int64 id, Snapshot snap, BifangLakeTable *out)
 	*out = (BifangLakeTable){0};
 	visit_tables(&(BifangLookup){"iceberg_tables_table_id_key", {BIFANG_IS(id)}, snap}, take_first,
 				 out);
+	return out->metadata_location != NULL;
+}
+
+bool
+bifang_catalog_table_by_name(const char *catalog, BifangName name, Snapshot snap,
+							 BifangLakeTable *out)
+{
+	const BifangLookup by_name = {
+		"iceberg_tables_pkey",
+		{BIFANG_IS_TEXT(catalog), BIFANG_IS_TEXT(name.ns), BIFANG_IS_TEXT(name.name)},
+		snap};
+
+	*out = (BifangLakeTable){0};
+	visit_tables(&by_name, take_first, out);
 	return out->metadata_location != NULL;
 }
 

@@ -15,6 +15,22 @@
 
 #include "pg/catalog/option/options.h"
 
+/* The name of a lake table, or the SQL name of a relation. */
+typedef struct BifangName
+{
+	const char *ns;
+	const char *name; /* NULL stands for no name, which equals none */
+} BifangName;
+
+static inline bool
+bifang_name_equal(BifangName a, BifangName b)
+{
+	return a.name != NULL && b.name != NULL && strcmp(a.ns, b.ns) == 0 &&
+		   strcmp(a.name, b.name) == 0;
+}
+
+extern BifangName bifang_name_of_relation(Oid relid);
+
 typedef struct BifangLakeTable
 {
 	int64 id;		  /* 0: no table of this database's catalog */
@@ -33,7 +49,9 @@ extern bool bifang_catalog_find_table(const char *catalog, const BifangOptions *
 
 /* False: there is none, or none that can be reached. */
 extern bool bifang_catalog_table_by_id(int64 id, Snapshot snap, BifangLakeTable *out);
-/* The same under a new snapshot, whatever that of the transaction is. */
+extern bool
+bifang_catalog_table_by_name(const char *catalog, BifangName name, Snapshot snap, BifangLakeTable *out);
+/* The first under a new snapshot, whatever that of the transaction is. */
 extern bool bifang_catalog_table_now(int64 table_id, BifangLakeTable *row);
 
 /* Visits every table of every catalog as of now, until `visit` returns false. */

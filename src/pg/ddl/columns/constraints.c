@@ -231,7 +231,7 @@ validate_domain(const AlterDomainStmt *stmt)
 	const Oid domain = typenameTypeId(NULL, makeTypeNameFromNameList(stmt->typeName));
 
 	bifang_foreach (const ObjectAddress, column,
-					narrows ? bifang_columns_of_type(domain, bifang_layout_can_change) : NIL)
+					narrows ? bifang_columns_of_type(domain, bifang_shows_lake_rows) : NIL)
 	{
 		BifangIdentitySwitch before;
 		const char *name;

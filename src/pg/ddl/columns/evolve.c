@@ -41,7 +41,6 @@
 #include "pg/ddl/options/alter.h"
 #include "pg/ddl/tables/create.h"
 #include "pg/ddl/tables/defaults.h"
-#include "pg/ddl/tables/local_columns.h"
 #include "pg/ddl/tables/bind.h"
 #include "pg/ddl/tables/layout.h"
 #include "pg/ddl/tables/probe.h"
@@ -63,13 +62,6 @@ PG_FUNCTION_INFO_V1(bifang_on_alter_columns);
 
 /* Changes -------------------------------------------------------------------------------------- */
 
-/* A column that leaves the foreign table and stays in the lake table. */
-typedef struct KeptColumn
-{
-	const BfField *field;
-	Oid user; /* the other foreign table that has it; InvalidOid: by the option alter_columns */
-} KeptColumn;
-
 /* What a command did to one table. */
 typedef struct Alteration
 {
@@ -82,7 +74,7 @@ typedef struct Alteration
 	BfIceColumnChange **adds;
 	const BfField **binds;
 	List *renamed_here; /* indexes of the columns whose new names the lake table does not get */
-	List *kept;			/* KeptColumn * */
+	List *kept;			/* BfField * of dropped columns that stay in the lake table */
 	bool needs_values;	/* the existing rows have yet to get the value of a new column */
 } Alteration;
 
@@ -164,11 +156,8 @@ change_default(Alteration *a, BfArena *arena, int i, const BfField *field)
 static void
 drop_column(Alteration *a, const BfField *field)
 {
-	bool local = a->t.options.alter_columns == BF_ALTER_LOCAL;
-	KeptColumn kept = {field, local ? InvalidOid : bifang_column_other_user(&a->t, field)};
-
-	if (local || OidIsValid(kept.user))
-		a->kept = lappend(a->kept, memcpy(palloc(sizeof kept), &kept, sizeof kept));
+	if (a->t.options.alter_columns == BF_ALTER_LOCAL)
+		a->kept = lappend(a->kept, unconstify(BfField *, field));
 	else
 		(void) bf_ice_changes_add(&a->changes, BF_ICE_COLUMN_DROP, field->id);
 }
@@ -386,15 +375,11 @@ finish_local(const Alteration *a)
 	bifang_foreach_int (i, a->renamed_here)
 		bifang_add_column_option(a->now->relid, (AttrNumber) (i + 1), "column_name",
 								 bifang_shown(bifang_noted_field(&a->t, &a->before->all[i])->name));
-	bifang_foreach (const KeptColumn, kept, a->kept)
-		ereport(
-			NOTICE,
-			(errmsg("column \"%s\" stays in lake table %s.%s", bifang_shown(kept->field->name),
-					a->t.row.ns, a->t.row.name),
-			 OidIsValid(kept->user)
-				 ? errdetail("Foreign table \"%s\" uses it.", get_rel_name(kept->user))
-				 : errhint(
-					   "With the option alter_columns 'lake', DROP COLUMN drops it there too.")));
+	bifang_foreach (const BfField, kept, a->kept)
+		ereport(NOTICE,
+				(errmsg("column \"%s\" stays in lake table %s.%s", bifang_shown(kept->name),
+						a->t.row.ns, a->t.row.name),
+				 errhint("With the option alter_columns 'lake', DROP COLUMN drops it there too.")));
 }
 
 /* What the command did is told, and new columns keep the ids that they are bound to. */

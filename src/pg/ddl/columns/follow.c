@@ -497,7 +497,7 @@ alter_columns(Following *f)
 	const Oid owner = bifang_relation_owner(f->relid);
 
 	f->adds = hidden == NULL && !bifang_subset_is_recorded(f->relid) &&
-			  (owner == GetUserId() || owner == bifang_relation_owner(bifang_main_table(&f->row)));
+			  (owner == GetUserId() || owner == bifang_lake_owner(&f->row));
 	bifang_foreach (FormData_pg_attribute, att, attributes_of(f->relid))
 		pair_column(f, att);
 	bifang_foreach (const Column, c, f->before != NULL ? f->columns : NIL)

@@ -66,7 +66,6 @@ check_table(Oid relid, bool is_new)
 		return;
 	check_new_age(o.retention);
 	bifang_table_check_managed(&o, "set a retention on");
-	bifang_check_is_oldest(relid, "Set the retention on that foreign table.");
 	if (!o.worker)
 		ereport(WARNING, (errmsg("old rows of \"%s\" stay while option \"worker\" is off",
 								 get_rel_name(relid)),

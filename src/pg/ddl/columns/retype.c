@@ -26,7 +26,6 @@
 #include "pg/convert/literal.h"
 #include "pg/convert/out.h"
 #include "pg/convert/typemap.h"
-#include "pg/ddl/tables/local_columns.h"
 #include "pg/ddl/columns/rewrite.h"
 #include "pg/ddl/tables/create.h"
 #include "pg/ddl/tables/lifecycle.h"
@@ -669,11 +668,6 @@ bifang_retype_fields(BifangNotedColumns *before)
 
 		if (field == NULL || !needs_field(field, &before->all[i], &now->all[i]))
 			continue;
-		if (OidIsValid(bifang_column_other_user(&t, field)))
-			ereport(ERROR, (errcode(ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST),
-							errmsg("cannot alter type of a column used by foreign table %s",
-								   get_rel_name(bifang_column_other_user(&t, field))),
-							errhint("Drop the column there first, and add it again afterwards.")));
 		if (bf_ice_other_branch(t.ice->metadata) != NULL)
 			ereport(ERROR, (errcode(ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST),
 							errmsg("cannot alter type of a column used by branch \"%s\"",

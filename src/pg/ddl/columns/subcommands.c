@@ -94,7 +94,7 @@ bifang_lake_family(Oid parent)
 
 	bifang_foreach_oid (
 		member, OidIsValid(parent) ? find_all_inheritors(parent, AccessShareLock, NULL) : NIL)
-		if (bifang_layout_can_change(member))
+		if (bifang_shows_lake_rows(member))
 			tables = lappend_oid(tables, member);
 	return tables;
 }

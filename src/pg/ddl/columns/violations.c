@@ -55,8 +55,7 @@ find_rules(Check *c, const BifangLakeTable *row, const BfSchema *schema, const L
 			c->bounded = lappend_oid(c->bounded, relid);
 		if (bifang_has_rules(relid, schema, BIFANG_RULES_CONSTRAINTS))
 			*list = lappend_oid(*list, relid);
-		if (!OidIsValid(c->keyed) || relid == bifang_main_table(row))
-			c->keyed = relid;
+		c->keyed = relid;
 	}
 	if (!bifang_key_find(row->id, SnapshotSelf, &c->key) || !bifang_key_resolve(&c->key, schema))
 		c->keyed = InvalidOid;

@@ -99,24 +99,13 @@ new_properties(BfArena *a, const BifangTable *t)
 static void
 replace(const BifangTable *old, const char *metadata_path)
 {
-	const BifangName alias = bifang_alias_of(&old->row);
-	const BifangName name = {old->row.ns, old->row.name};
 	BifangLakeTable row = old->row;
-	BifangLakeTable namesake;
-	const bool has_namesake =
-		bifang_name_find(row.catalog, name, &namesake) && namesake.id != row.id;
 	BifangKey key;
 
 	bifang_remove_from_catalog(&old->row);
 	row.id = 0;
 	bifang_enter_table(&old->options, &row, metadata_path, true);
 	CommandCounterIncrement();
-	/* That has taken the SQL name, which RENAME may have passed to another table (names.h). */
-	if (!bifang_name_equal(alias, name))
-		bifang_alias_set(row.id, row.catalog, alias);
-	CommandCounterIncrement();
-	if (has_namesake)
-		bifang_name_give(&namesake, name);
 
 	(void) bifang_lock_table(row.id, BIFANG_TABLE_DROP);
 	if (bifang_key_find(old->row.id, SnapshotSelf, &key))

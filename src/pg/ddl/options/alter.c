@@ -56,8 +56,7 @@ bifang_tables_of_event(CommandTag tag)
 		const Oid relid = DatumGetObjectId(bifang_spi_value(&commands, i, 1));
 		const char *name = bifang_spi_text(&commands, i, 2);
 
-		if (name != NULL && GetCommandTagEnum(name) == tag &&
-			GetForeignServer(GetForeignServerIdByRelId(relid))->fdwid == wrapper)
+		if (name != NULL && GetCommandTagEnum(name) == tag && bifang_table_is_ours(relid))
 			result = list_append_unique_oid(result, relid);
 	}
 	return result;

@@ -178,8 +178,6 @@ bifang_rename_relation(Oid relid, BifangName to)
 {
 	const BifangName from = bifang_name_of_relation(relid);
 	const char *managed = bifang_table_option(relid, "managed");
-	BifangLakeTable row;
-	BifangOptions o;
 
 	bifang_set_table_option(relid, "managed", NULL);
 	if (OidIsValid(bifang_relation_named((BifangName){to.ns, from.name})))
@@ -187,6 +185,4 @@ bifang_rename_relation(Oid relid, BifangName to)
 	alter_name(relid, "SET SCHEMA", from.ns, to.ns);
 	alter_name(relid, "RENAME TO", get_rel_name(relid), to.name);
 	bifang_set_table_option(relid, "managed", managed);
-	if (bifang_find_bound(relid, &o, &row))
-		bifang_name_give(&row, (BifangName){row.ns, row.name});
 }

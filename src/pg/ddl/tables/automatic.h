@@ -12,7 +12,7 @@
 
 #include "postgres.h"
 
-#include "pg/catalog/tables/aliases.h"
+#include "pg/catalog/tables/ownership.h"
 
 extern bool bifang_is_automatic(Oid relid);
 /* Returns the relation of exactly this name, or InvalidOid. */

@@ -5,10 +5,11 @@
  * options must be of use for its format, which the server may have said. Then, when it is a table
  * of the catalog (format iceberg, no location):
  *
- *   1. options namespace and table, where left out, follow from the relation's name (names.h)
+ *   1. options namespace and table, where left out, follow from the relation's name
  *   2. the catalog has no such table: it is made from the columns (option partition_by)
- *      it has one: every column must be there with a type that can be read as declared, and the
- *      foreign table must not be managed (managed.c)
+ *      it has one: the statement must ask for it, by option "table" or by an empty column list, and
+ *      the user must own it (writers.h). Every column must be there with a type that can be read as
+ *      declared, and the foreign table must not be managed (managed.c)
  *   3. each column's field id becomes its option field_id
  *
  * A table without columns gets those of its source (infer.h), whatever its format.
@@ -17,6 +18,7 @@
  */
 #include "postgres.h"
 
+#include "access/htup_details.h"
 #include "access/relation.h"
 #include "access/xact.h"
 #include "catalog/pg_attribute.h"
@@ -26,9 +28,11 @@
 #include "foreign/foreign.h"
 #include "miscadmin.h"
 #include "tcop/utility.h"
+#include "utils/builtins.h"
 #include "utils/inval.h"
 #include "utils/lsyscache.h"
 #include "utils/rel.h"
+#include "utils/snapmgr.h"
 #include "utils/syscache.h"
 #include "utils/varlena.h"
 
@@ -36,6 +40,7 @@
 #include "pg/catalog/option/options.h"
 #include "pg/catalog/point.h"
 #include "pg/catalog/store/access.h"
+#include "pg/catalog/tables/bound.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/catalog/travel.h"
 #include "pg/convert/out.h"
@@ -56,6 +61,7 @@
 #include "pg/ddl/options/table_options.h"
 #include "pg/ddl/tables/restore_begin.h"
 #include "pg/ddl/tables/restored_tables.h"
+#include "pg/ddl/tables/writers.h"
 #include "pg/maintain/lag.h"
 #include "pg/outside/attach.h"
 #include "pg/scan/read/import.h"
@@ -182,7 +188,7 @@ is_nearer(void *arg, const BifangLakeTable *row)
 		return true;
 	distance = varstr_levenshtein_less_equal(n->wanted->name, len, row->name, other, 1, 1, 1,
 											 n->distance, true);
-	if (distance < n->distance && distance < len)
+	if (distance < n->distance && distance < len && bifang_lake_is_owned_by(row, GetUserId()))
 	{
 		n->distance = distance;
 		n->name = pstrdup(row->name);
@@ -209,6 +215,17 @@ tell_bound(const BifangOptions *o, const BifangLakeTable *row)
 							get_rel_name(o->relid), row->ns, row->name, row->catalog)));
 }
 
+/* A local copy may lack columns, and its catalog has to know the user. */
+static bool
+find_current(const BifangOptions *o, BifangLakeTable *row, BifangArrival how)
+{
+	if (!bifang_options_outside(o) || !bifang_lookup_now(o, row))
+		return bifang_lookup_or_attach(o, row);
+	(void) bifang_outside_follow(o);
+	bifang_writers_admit(o->relid, how, true);
+	return bifang_lookup_or_attach(o, row);
+}
+
 /* The server asks for USAGE when a foreign table is made, not when it is turned to another. */
 static void
 check_binding(Oid relid)
@@ -217,12 +234,13 @@ check_binding(Oid relid)
 	BifangLakeTable row;
 
 	bifang_check_server_usage(GetForeignServerIdByRelId(relid));
+	bifang_writers_admit(relid, BIFANG_ARRIVES_REBOUND, false);
 	if (bifang_owns_lake_table(relid))
 		bifang_check_new_owner(relid);
 	bifang_options_get(relid, &o);
 	if (!bifang_options_own(&o) || o.ns == NULL || o.table == NULL || !bifang_create_on_ddl)
 		return;
-	if (bifang_lookup_or_attach(&o, &row))
+	if (find_current(&o, &row, BIFANG_ARRIVES_REBOUND))
 		tell_bound(&o, &row);
 	else
 		ereport(WARNING, (errcode(ERRCODE_FDW_TABLE_NOT_FOUND),
@@ -231,7 +249,6 @@ check_binding(Oid relid)
 						  errhint("The view bifang.tables lists the existing lake tables.")));
 }
 
-/* A second foreign table without the option leaves the location of the first one alone. */
 static void
 follow_location(Oid relid)
 {
@@ -240,8 +257,7 @@ follow_location(Oid relid)
 
 	bifang_options_get(relid, &o);
 	if (bifang_options_outside(&o) && bifang_create_on_ddl && bifang_find_bound(relid, &o, &row) &&
-		bifang_outside_needs_relocation(&o, &row) &&
-		(o.table_location != NULL || list_length(bifang_bound_tables(&row)) == 1))
+		bifang_outside_needs_relocation(&o, &row) && bifang_is_writer(relid, &row))
 		bifang_outside_relocate(&o);
 }
 
@@ -260,38 +276,55 @@ check_column_options(Oid relid, const BifangFormat *format)
 	relation_close(rel, NoLock);
 }
 
+/* A statement without option "table" can only mean an existing lake table if it declares no column,
+ * or could never create one. */
+static bool
+asks_for_rows(const BifangOptions *o)
+{
+	return !SearchSysCacheExists2(ATTNUM, ObjectIdGetDatum(o->relid), Int16GetDatum(1)) ||
+		   !bifang_options_show_present(o);
+}
+
 typedef struct Naming
 {
 	BifangOptions *o;
-	bool may_bind;
+	bool is_managed;
 	bool ns_given;
 } Naming;
 
-/* For a table without option "table": the lake table that has the foreign table's name as its SQL
- * name, or else a name for a new lake table. */
+/* Names the lake table of a table without option "table". It gets a number if the name is taken by
+ * a table that the statement cannot mean: one that was renamed in SQL, or any for a managed table.
+ */
 static void
 choose_name(void *arg)
 {
 	const Naming *n = arg;
 	BifangOptions *o = n->o;
-	const BifangName name = {o->ns, get_rel_name(o->relid)};
 	BifangLakeTable row;
-	BifangCatalog c;
+	BifangName writer;
+	bool has_moved;
 
-	o->table = name.name;
-	if (o->remote_catalog)
+	o->table = get_rel_name(o->relid);
+	if (o->remote_catalog || !bifang_find_named(o, &row))
 		return;
-	c = bifang_catalog_of(o);
-	if (c.standing != BIFANG_CATALOG_OWN && c.standing != BIFANG_CATALOG_SHARED)
-		return;
-	if (n->may_bind && bifang_name_find(c.name, name, &row) &&
-		(!n->ns_given || strcmp(row.ns, o->ns) == 0))
-	{
-		o->ns = row.ns;
-		o->table = row.name;
-	}
-	else
-		o->table = bifang_name_unused(c.name, name);
+	writer = bifang_ownership(&row, o->relid).name;
+	has_moved = writer.name != NULL && (strcmp(writer.name, row.name) != 0 ||
+										(!n->ns_given && strcmp(writer.ns, row.ns) != 0));
+	if (n->is_managed || (has_moved && !asks_for_rows(o)))
+		o->table = bifang_name_unused(row.catalog, (BifangName){row.ns, row.name});
+}
+
+/* Old rows must not turn up in a table that a script drops and creates again. */
+static void
+refuse_unasked(const BifangOptions *o)
+{
+	ereport(ERROR,
+			(errcode(ERRCODE_DUPLICATE_TABLE),
+			 errmsg("lake table %s.%s already exists", o->ns, o->table),
+			 errdetail("A new foreign table is bound to existing rows only if it asks for them."),
+			 errhint("To use those rows, add OPTIONS (\"table\" %s). For an empty table, add "
+					 "OPTIONS (managed 'true'), or call bifang.drop_table() first.",
+					 quote_literal_cstr(o->table))));
 }
 
 /* `named`: the name is the user's option, which may be misspelt. */
@@ -306,8 +339,6 @@ create_lake_table(const BifangOptions *o, BifangNewColumns *columns, bool named,
 		o, columns, o->partition_by == NULL ? NIL : bifang_partition_split(o->partition_by));
 	if (!bifang_lookup_now(o, row))
 		elog(ERROR, "lake table %s.%s vanished", o->ns, o->table);
-	if (!named)
-		bifang_name_give(row, (BifangName){row->ns, relname});
 	ereport(NOTICE, (errmsg("lake table %s.%s is created in catalog \"%s\"", row->ns, row->name,
 							row->catalog),
 					 !named && strcmp(row->name, relname) != 0
@@ -349,15 +380,6 @@ warn_of_older_tables(Oid relid, const BifangLakeTable *row)
 						  errhint("Drop it, and create it again if you need it.")));
 }
 
-/* A local copy may lack columns, and its catalog has to know the user. */
-static bool
-find_current(const BifangOptions *o, BifangLakeTable *row)
-{
-	if (bifang_options_outside(o) && bifang_lookup_now(o, row))
-		(void) bifang_outside_follow(o);
-	return bifang_lookup_or_attach(o, row);
-}
-
 /* An imported table of an outside catalog gets its local copy, or brings it up to date. */
 static void
 bind_imported(Oid relid)
@@ -368,8 +390,9 @@ bind_imported(Oid relid)
 	bifang_options_get(relid, &o);
 	if (bifang_options_built_in(&o))
 		bifang_require_preloading("lake tables");
+	bifang_writers_admit(relid, BIFANG_ARRIVES_NEW, false);
 	if (bifang_options_outside(&o))
-		(void) find_current(&o, &row);
+		(void) find_current(&o, &row, BIFANG_ARRIVES_NEW);
 	CommandCounterIncrement();
 	if (o.primary_key != NULL && bifang_table_is_managed(&o) && bifang_lookup_now(&o, &row))
 		bifang_primary_key_bind(&o, &row);
@@ -383,6 +406,7 @@ bind_table(Oid relid)
 	BifangOptions o;
 	BifangLakeTable row;
 	bool ns_given;
+	bool asks;
 	bool named;
 	bool owns;
 	bool found;
@@ -394,7 +418,10 @@ bind_table(Oid relid)
 	bifang_option_check_format(GetForeignTable(relid)->options, BF_ON_TABLE, o.format);
 	check_column_options(relid, o.format);
 	if (is_dumped && bifang_options_own(&o))
+	{
+		bifang_writers_admit(relid, BIFANG_ARRIVES_DUMPED, false);
 		bifang_restore_begin(relid);
+	}
 	if (bifang_owns_lake_table(relid) && !(creates && bifang_options_own(&o)))
 		bifang_check_new_owner(relid);
 	if (is_dumped)
@@ -405,20 +432,26 @@ bind_table(Oid relid)
 		return;
 	}
 	owns = o.managed && !o.remote_catalog &&
-		   (bifang_table_is_managed(&o) || bifang_owns_lake_table(relid));
+		   (bifang_options_show_present(&o) || bifang_owns_lake_table(relid));
 	named = o.table != NULL;
+	asks = named || asks_for_rows(&o);
 	ns_given = o.ns != NULL;
 	if (!ns_given)
 		o.ns = get_namespace_name(get_rel_namespace(relid));
 	/* A broken catalog row is reported by the lookup below, or else by the first query. */
 	if (!named)
-		(void) bifang_attempt(choose_name, &(Naming){&o, !owns, ns_given});
+		(void) bifang_attempt(choose_name, &(Naming){&o, owns, ns_given});
 	bifang_bind_options(relid, o.ns, o.table);
+	if (!creates || !owns)
+		bifang_writers_admit(relid, BIFANG_ARRIVES_NEW, false);
+	found = creates ? find_current(&o, &row, BIFANG_ARRIVES_NEW)
+					: !asks && bifang_find_named(&o, &row);
+	if (creates && owns)
+		make_owner(&o, &row);
+	if (found && !asks)
+		refuse_unasked(&o);
 	if (!creates)
 		return;
-	found = find_current(&o, &row);
-	if (owns)
-		make_owner(&o, &row);
 	if (found)
 	{
 		bifang_restored_table_check(&row);
@@ -525,7 +558,7 @@ bifang_bind_to_new_table(Oid relid)
 }
 
 void
-bifang_bind_as_dumped(const List *tables, BifangLakeTable *row)
+bifang_bind_as_dumped(const List *tables, Oid writer, BifangLakeTable *row)
 {
 	const Oid first = linitial_oid(tables);
 	const BfSchema *dumped = bifang_schema_with_ids(first);
@@ -546,9 +579,10 @@ bifang_bind_as_dumped(const List *tables, BifangLakeTable *row)
 	create_lake_table(&o, bifang_columns_with_ids(first), false, row);
 	bind_columns(first, row);
 	CommandCounterIncrement();
-	if (bifang_indexes_of(first) != NIL)
-		bifang_indexes_apply(first);
-	bifang_comments_publish(first);
+	bifang_writer_set(row, writer);
+	if (bifang_indexes_of(writer) != NIL)
+		bifang_indexes_apply(writer);
+	bifang_comments_publish(writer);
 }
 
 Datum
@@ -566,26 +600,86 @@ bifang_on_create_foreign_table(PG_FUNCTION_ARGS)
 	PG_RETURN_NULL();
 }
 
+/* A second name may show another column of its lake table, but neither add one nor change the
+ * layout. */
+static void
+check_second_name(Oid relid, const AlterTableStmt *stmt)
+{
+	BifangLakeTable row;
+	BifangOptions o;
+
+	if (!bifang_create_on_ddl || !bifang_find_bound(relid, &o, &row) ||
+		!bifang_options_show_present(&o) || bifang_is_writer(relid, &row))
+		return;
+	bifang_foreach (DefElem, option, bifang_altered_options((const Node *) stmt))
+		if (option->defaction != DEFELEM_DROP && bifang_layout_is_among(list_make1(option)) &&
+			!bifang_binds_anew((const Node *) stmt))
+			bifang_table_check_writer(&o, "change the layout of");
+	bifang_foreach (const AlterTableCmd, cmd, stmt->cmds)
+	{
+		HeapTuple column = cmd->subtype == AT_AddColumn
+							   ? SearchSysCacheCopyAttName(relid, ((ColumnDef *) cmd->def)->colname)
+							   : NULL;
+		Form_pg_attribute att = column != NULL ? (Form_pg_attribute) GETSTRUCT(column) : NULL;
+		BifangColumnOptions options;
+		const BfSchema *schema;
+
+		if (att == NULL)
+			continue;
+		schema = bifang_lake_table(CurrentMemoryContext, bifang_store_of_row(&row),
+								   bifang_metadata_path(&o, GetActiveSnapshot()))
+					 ->schema;
+		bifang_column_options_get(relid, att->attnum, &options);
+		if (options.meta == BF_FACT_NONE && bifang_column_field(schema, att) < 0)
+			bifang_table_check_writer(&o, "add a new column to");
+		bind_column(relid, att, schema, &row);
+		CommandCounterIncrement();
+	}
+}
+
+static void
+follow_alter(Oid relid, const Node *command)
+{
+	const List *options = bifang_altered_options(command);
+
+	if (bifang_binds_anew(command))
+		check_binding(relid);
+	else if (bifang_option_in(options, "read_only") != NULL)
+		bifang_writers_admit(relid, BIFANG_ARRIVES_ALTERED, false);
+	check_second_name(relid, (const AlterTableStmt *) command);
+	if (!bifang_binds_anew(command) && bifang_layout_is_among(options) &&
+		!bifang_layout_can_change(relid))
+		check_binding(relid);
+	if (bifang_option_in(options, "as_of_timestamp") != NULL)
+		bifang_fix_time(relid, false);
+	if (bifang_option_in(options, "table_location") != NULL)
+		follow_location(relid);
+}
+
+/* The foreign table whose options the command has changed, or to which it has added a column. The
+ * command's name for it may lead elsewhere by now. */
+static List *
+altered_tables(Node *command)
+{
+	bool matters = bifang_altered_options(command) != NIL;
+
+	if (IsBinaryUpgrade || !IsA(command, AlterTableStmt))
+		return NIL;
+	bifang_foreach (const AlterTableCmd, cmd, ((const AlterTableStmt *) command)->cmds)
+		matters |= cmd->subtype == AT_AddColumn;
+	return matters ? bifang_tables_of_event(CreateCommandTag(command)) : NIL;
+}
+
 Datum
 bifang_on_alter_foreign_table(PG_FUNCTION_ARGS)
 {
 	const EventTriggerData *trigger = (const EventTriggerData *) fcinfo->context;
-	bool binds;
 
 	bifang_check_event(fcinfo, "bifang.on_alter_foreign_table()");
 	bifang_check_altered_table(trigger->parsetree);
-	binds = bifang_binds_anew(trigger->parsetree);
-	/* Not by the command's name for it, which may lead elsewhere by now. */
-	if (binds || bifang_layout_is_among(bifang_altered_options(trigger->parsetree)))
-		bifang_foreach_oid (relid, bifang_tables_of_event(CreateCommandTag(trigger->parsetree)))
-			if (binds || !bifang_layout_can_change(relid))
-				check_binding(relid);
-	if (bifang_option_in(bifang_altered_options(trigger->parsetree), "as_of_timestamp") != NULL)
-		bifang_foreach_oid (relid, bifang_tables_of_event(CreateCommandTag(trigger->parsetree)))
-			bifang_fix_time(relid, false);
-	if (bifang_option_in(bifang_altered_options(trigger->parsetree), "table_location") != NULL)
-		bifang_foreach_oid (relid, bifang_tables_of_event(CreateCommandTag(trigger->parsetree)))
-			follow_location(relid);
+	bifang_writers_follow();
+	bifang_foreach_oid (relid, altered_tables(trigger->parsetree))
+		follow_alter(relid, trigger->parsetree);
 	PG_RETURN_NULL();
 }
 

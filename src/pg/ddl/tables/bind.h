@@ -14,7 +14,7 @@
 extern void bifang_bind_to_new_table(Oid relid);
 /* Makes a new lake table from the columns and field ids of the first of the foreign tables, and
  * binds them all to it. */
-extern void bifang_bind_as_dumped(const List *tables, BifangLakeTable *row);
+extern void bifang_bind_as_dumped(const List *tables, Oid writer, BifangLakeTable *row);
 /* Gives the columns the field ids that their names have in the lake table. */
 extern void bifang_bind_by_names(Oid relid, const BifangLakeTable *row);
 /* Raises unless a column with this option lake_type can be bound to the field. */

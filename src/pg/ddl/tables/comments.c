@@ -129,7 +129,7 @@ commit_comments(void *arg)
 	int level;
 
 	if (!bifang_find_bound(p->relid, &t.options, &t.row) || !bifang_table_is_managed(&t.options) ||
-		bifang_options_outside(&t.options) || bifang_main_table(&t.row) != p->relid)
+		bifang_options_outside(&t.options))
 		return;
 	bifang_open_newest(p->relid, &t);
 	if (!wanted_comments(p, t.ice, &(BfIceComments){0}))

@@ -139,7 +139,7 @@ check_new(Oid relid, int64 newest_before)
 
 	if (bifang_table_is_ours(relid))
 		bifang_options_get(relid, &o);
-	if (!bifang_table_is_ours(relid) || !bifang_table_is_managed(&o) ||
+	if (!bifang_table_is_ours(relid) || !bifang_options_show_present(&o) ||
 		!bifang_lookup_now(&o, &row))
 		ereport(ERROR, (errcode(ERRCODE_WRONG_OBJECT_TYPE),
 						errmsg("foreign table \"%s\" would not be a writable lake table",

@@ -324,7 +324,6 @@ bifang_add_to_catalog(BifangLakeTable *row)
 {
 	bifang_catalog_insert_table(row);
 	CommandCounterIncrement();
-	bifang_name_give(row, (BifangName){row->ns, row->name});
 }
 
 typedef struct Properties
@@ -413,6 +412,10 @@ bifang_enter_table(const BifangOptions *o, BifangLakeTable *row, const char *met
 	row->metadata_location = metadata_path;
 	row->uuid = t->metadata->uuid;
 	bifang_add_to_catalog(row);
+	if (OidIsValid(o->relid) && bifang_options_show_present(o))
+		bifang_writer_set(row, o->relid);
+	else
+		bifang_ownership_give(row, GetUserId());
 	bifang_size_record(row->id, t);
 	bifang_created_record(row->id);
 	CommandCounterIncrement();

@@ -39,6 +39,7 @@
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/options/servers.h"
 #include "pg/ddl/tables/restored_tables.h"
+#include "pg/ddl/tables/writers.h"
 #include "pg/maintain/gc/gc.h"
 #include "pg/maintain/publish.h"
 #include "pg/outside/attach.h"
@@ -159,13 +160,13 @@ bifang_remove_from_catalog(const BifangLakeTable *row)
 	if (!bifang_catalog_delete_table(row))
 		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
 						errmsg("lake table %s.%s changed meanwhile", row->ns, row->name)));
-	bifang_alias_delete(row->id);
 	CommandCounterIncrement();
 }
 
 void
 bifang_forget_table(int64 table_id)
 {
+	bifang_ownership_forget(table_id);
 	bifang_key_forget(table_id);
 	bifang_size_forget(table_id);
 	bifang_created_forget(table_id);
@@ -217,23 +218,24 @@ drop_with_files(const Drop *d)
 static void
 refuse_ambiguous_name(const BifangLakeTable *row)
 {
+	const Oid writer = bifang_lake_writer(row);
+	const Oid namesake = bifang_relation_named((BifangName){row->ns, row->name});
 	BifangLakeTable other;
-	List *bound;
+	BifangOptions o;
 
-	if (!bifang_name_find(row->catalog, (BifangName){row->ns, row->name}, &other) ||
-		other.id == row->id)
+	if (!OidIsValid(writer) || !bifang_table_is_ours(namesake) ||
+		!bifang_find_bound(namesake, &o, &other) || other.id == row->id ||
+		strcmp(other.catalog, row->catalog) != 0)
 		return;
-	bound = bifang_bound_tables(row);
-	if (bound != NIL)
-		ereport(ERROR,
-				(errcode(ERRCODE_OBJECT_IN_USE),
-				 errmsg("lake table %s.%s has the rows of foreign table \"%s\"", row->ns, row->name,
-						get_rel_name(linitial_oid(bound))),
-				 errdetail("The table that is called \"%s\" in SQL has the lake table %s.%s.",
-						   row->name, other.ns, other.name),
-				 errhint("Drop lake table %s.%s if you mean that one. Otherwise drop foreign table "
-						 "\"%s\" first.",
-						 other.ns, other.name, get_rel_name(linitial_oid(bound)))));
+	ereport(ERROR,
+			(errcode(ERRCODE_OBJECT_IN_USE),
+			 errmsg("lake table %s.%s has the rows of foreign table \"%s\"", row->ns, row->name,
+					get_rel_name(writer)),
+			 errdetail("The table that is called \"%s\" in SQL has the lake table %s.%s.", row->name,
+					   other.ns, other.name),
+			 errhint("Drop lake table %s.%s if you mean that one. Otherwise drop foreign table "
+					 "\"%s\" first.",
+					 other.ns, other.name, get_rel_name(writer))));
 }
 
 static bool
@@ -324,16 +326,11 @@ bifang_drop_managed(const BifangOptions *o, bool keeps_files)
 }
 
 static void
-tell_kept(Oid relid, const BifangLakeTable *row)
+tell_kept(const BifangLakeTable *row)
 {
-	const BifangName table = bifang_name_of_relation(relid);
-
 	ereport(NOTICE,
 			(errmsg("lake table %s.%s stays in catalog \"%s\", with its rows", row->ns, row->name,
 					row->catalog),
-			 bifang_name_equal(bifang_alias_of(row), table)
-				 ? errdetail("A new foreign table \"%s\" will be bound to it.", table.name)
-				 : 0,
 			 errhint("bifang.drop_table() drops a lake table. With option \"managed\" it is "
 					 "dropped with its foreign table.")));
 }
@@ -343,16 +340,18 @@ bifang_follow_drop(Oid relid, bool by_drop_table)
 {
 	BifangLakeTable row;
 	BifangOptions o;
-	bool is_restored;
+	bool is_restored = false;
 
-	if (!bifang_find_bound(relid, &o, &row))
-		return;
-	is_restored = bifang_restored_table_note(&row, bifang_owns_lake_table(relid));
-	if (!is_restored && bifang_owns_lake_table(relid) &&
-		(by_drop_table || !bifang_is_automatic(relid)))
-		bifang_drop_managed(&o, false);
-	else if (is_restored || bifang_table_is_managed(&o))
-		tell_kept(relid, &row);
+	if (bifang_find_bound(relid, &o, &row) && bifang_is_writer(relid, &row))
+	{
+		is_restored = bifang_restored_table_note(&row, bifang_owns_lake_table(relid));
+		if (!is_restored && bifang_owns_lake_table(relid) &&
+			(by_drop_table || !bifang_is_automatic(relid)))
+			bifang_drop_managed(&o, false);
+		else
+			tell_kept(&row);
+	}
+	bifang_writers_release(relid, is_restored);
 }
 
 /* Spark's DROP TABLE PURGE deletes the files itself, and tells the catalog of no purge. */
@@ -407,6 +406,7 @@ bifang_undrop_table(PG_FUNCTION_ARGS)
 	refuse_wiped(&row);
 	(void) bifang_last_file(row.uuid); /* An older snapshot would lack rows of the log. */
 	bifang_add_to_catalog(&row);
+	bifang_ownership_give(&row, InvalidOid);
 	bifang_witness(row.uuid, row.metadata_location);
 	PG_RETURN_VOID();
 }

@@ -9,9 +9,9 @@
 #include "pg/catalog/option/options.h"
 #include "pg/catalog/tables/tables.h"
 
-/* Deletes a lake table's catalog row and alias. The caller holds the lock BIFANG_TABLE_DROP. */
+/* Deletes a lake table's catalog row. The caller holds the lock BIFANG_TABLE_DROP. */
 extern void bifang_remove_from_catalog(const BifangLakeTable *row);
-/* Deletes the table's key, bad records and warnings. */
+/* Deletes the table's record of ownership, key, bad records and warnings. */
 extern void bifang_forget_table(int64 table_id);
 /*
  * Drops the lake table of a managed foreign table; the lake table stays, with a NOTICE, for any

@@ -164,6 +164,16 @@ bifang_layout_is_among(const List *options)
 }
 
 bool
+bifang_shows_lake_rows(Oid relid)
+{
+	BifangLakeTable row;
+	BifangOptions o;
+
+	return bifang_table_is_ours(relid) && bifang_find_bound(relid, &o, &row) &&
+		   bifang_options_show_present(&o);
+}
+
+bool
 bifang_layout_can_change(Oid relid)
 {
 	BifangLakeTable row;

@@ -24,6 +24,8 @@
 extern bool bifang_layout_is_among(const List *options);
 /* True if the foreign table is bound to a lake table that this database can change. */
 extern bool bifang_layout_can_change(Oid relid);
+/* True for a writer or a second name that shows the present rows of an existing lake table. */
+extern bool bifang_shows_lake_rows(Oid relid);
 /*
  * Applies an ALTER's changes (DefElem *) of partition_by, key_column and primary_key to the lake
  * table.

@@ -8,7 +8,7 @@
 #include "postgres.h"
 
 #include "iceberg/spec/metadata.h"
-#include "pg/catalog/tables/aliases.h"
+#include "pg/catalog/tables/ownership.h"
 
 /*
  * Returns an unused directory in the warehouse for a new table. A staged table's directory has a
@@ -19,7 +19,8 @@ extern char *bifang_new_table_directory(const BifangOptions *o, bool is_staged);
 extern char *bifang_namespace_directory(const BifangOptions *o, const char *ns);
 /* Returns the Iceberg properties that every new table in the warehouse gets. */
 extern BfIceProperties bifang_default_properties(const BifangOptions *o);
-/* Inserts a new table's catalog row. With `marks`, its directory gets the ownership marker. */
+/* Inserts a new table's catalog row. The options' foreign table becomes its writer, or else the
+ * user its owner. With `marks`, its directory gets the ownership marker. */
 extern void bifang_enter_table(const BifangOptions *o, BifangLakeTable *row,
 							   const char *metadata_path, bool marks);
 

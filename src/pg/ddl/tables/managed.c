@@ -30,25 +30,9 @@ bifang_owns_lake_table(Oid relid)
 Oid
 bifang_managing_table(const BifangLakeTable *row)
 {
-	bifang_foreach_oid (relid, bifang_bound_tables(row))
-		if (bifang_owns_lake_table(relid))
-			return relid;
-	return InvalidOid;
-}
+	const Oid writer = bifang_lake_writer(row);
 
-Oid
-bifang_main_table(const BifangLakeTable *row)
-{
-	Oid oldest = InvalidOid;
-
-	bifang_foreach_oid (relid, bifang_bound_tables(row))
-	{
-		if (bifang_owns_lake_table(relid))
-			return relid;
-		if (!OidIsValid(oldest) || relid < oldest)
-			oldest = relid;
-	}
-	return oldest;
+	return OidIsValid(writer) && bifang_owns_lake_table(writer) ? writer : InvalidOid;
 }
 
 void
@@ -69,25 +53,15 @@ bifang_check_new_owner(Oid relid)
 
 	if (!found || !bifang_restored_table_has(relid, &row))
 		bifang_check_server_owner(GetForeignTable(relid)->serverid);
-	if (!found)
-		return;
-	bifang_check_catalog_owner(&o);
-	bifang_foreach_oid (other, bifang_bound_tables(&row))
-		if (other != relid && bifang_owns_lake_table(other))
-			ereport(ERROR, (errcode(ERRCODE_OBJECT_IN_USE),
-							errmsg("lake table %s.%s is managed by foreign table \"%s\"", row.ns,
-								   row.name, get_rel_name(other)),
-							errhint("Drop option \"managed\" of that foreign table first.")));
+	if (found)
+		bifang_check_catalog_owner(&o);
 }
 
 void
 bifang_restored_table_check(const BifangLakeTable *row)
 {
-	if (!bifang_restored_table_was_managed(row))
+	if (!bifang_restored_table_was_managed(row) || OidIsValid(bifang_managing_table(row)))
 		return;
-	bifang_foreach_oid (relid, bifang_bound_tables(row))
-		if (bifang_owns_lake_table(relid))
-			return;
 	ereport(
 		ERROR,
 		(errcode(ERRCODE_DUPLICATE_TABLE),

@@ -16,11 +16,8 @@
 extern void bifang_check_catalog_owner(const BifangOptions *o);
 /*
  * Checks a foreign table that claims a lake table which it did not make. The current user must be
- * allowed to call bifang.drop_table(), or be restoring its own table. Raises otherwise, and also if
- * another foreign table owns the lake table.
+ * allowed to call bifang.drop_table(), or be restoring its own table. Raises otherwise.
  */
 extern void bifang_check_new_owner(Oid relid);
-/* Returns a lake table's managed foreign table, or else its oldest one, or InvalidOid. */
-extern Oid bifang_main_table(const BifangLakeTable *row);
 
 #endif

@@ -23,7 +23,6 @@
 #include "pg/catalog/option/options.h"
 #include "pg/catalog/store/access.h"
 #include "pg/ddl/tables/key_name.h"
-#include "pg/ddl/tables/local_columns.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/tables/probe.h"
 #include "pg/convert/literal.h"
@@ -428,8 +427,7 @@ is_column_of_key(Relation rel, const char *name)
 		return false;
 	lock_alone(RelationGetRelid(rel), "ALTER TABLE", &t);
 	at = bifang_column_field(t.ice->schema, TupleDescAttr(RelationGetDescr(rel), attnum - 1));
-	return at >= 0 && t.options.alter_columns != BF_ALTER_LOCAL &&
-		   !OidIsValid(bifang_column_other_user(&t, &t.ice->schema->fields[at]));
+	return at >= 0 && t.options.alter_columns != BF_ALTER_LOCAL;
 }
 
 /* As in PostgreSQL, this precedes the statement's other commands. */

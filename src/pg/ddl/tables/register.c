@@ -26,6 +26,7 @@
 #include "pg/catalog/tables/walls.h"
 #include "pg/ddl/tables/create.h"
 #include "pg/ddl/tables/lifecycle.h"
+#include "pg/ddl/tables/writers.h"
 #include "pg/maintain/gc/guests.h"
 #include "pg/ddl/options/servers.h"
 #include "pg/ddl/options/table_options.h"
@@ -246,15 +247,18 @@ bind_foreign_table(Oid relid, const BifangLakeTable *row)
 {
 	const char *name = bifang_qualified_name(relid);
 
-	if (!bifang_owns_relation(relid, GetUserId()))
+	if (!bifang_owns_relation(relid, GetUserId()) ||
+		(OidIsValid(bifang_lake_writer(row)) && !bifang_lake_is_owned_by(row, bifang_relation_owner(relid))))
 	{
 		ereport(NOTICE, (errmsg("foreign table %s still reads the table by its location", name),
-						 errdetail("You do not own it.")));
+						 errdetail("Another role owns it.")));
 		return;
 	}
 	bifang_alter_table_options(relid, list_make3(bifang_option_change("location", NULL),
 												 bifang_option_change("namespace", row->ns),
 												 bifang_option_change("table", row->name)));
+	CommandCounterIncrement();
+	bifang_writers_admit(relid, BIFANG_ARRIVES_REBOUND, false);
 	ereport(NOTICE, (errmsg("foreign table %s is bound to the registered table %s.%s", name,
 							row->ns, row->name)));
 }
@@ -319,6 +323,7 @@ bifang_register_table(PG_FUNCTION_ARGS)
 	bifang_catalog_check_names(&row);
 	forget_dropped(uuid);
 	bifang_add_to_catalog(&row);
+	bifang_ownership_give(&row, GetUserId());
 	bifang_size_record(row.id, lake->table);
 	CommandCounterIncrement();
 	bifang_witness(uuid, metadata_path);

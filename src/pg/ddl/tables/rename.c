@@ -3,8 +3,8 @@
  *
  * This file also has bifang.rename_table().
  *
- * A renamed lake table keeps its number, ledgers and directory. All foreign tables that are bound
- * to it follow, whoever owns them: otherwise the next table of the old name would be theirs.
+ * A renamed lake table keeps its number, ledgers and directory. Its writer and its second names
+ * follow it.
  */
 #include "pg/ddl/tables/rename.h"
 
@@ -37,12 +37,15 @@ bifang_rename_lake_table(const BifangOptions *o, BifangLakeTable *row, BifangNam
 {
 	List *bound = bifang_bound_tables(row);
 	BifangTable t = {.options = *o};
+	BifangOwnership was;
 
 	bifang_foreach_oid (relid, bound)
 		LockRelationOid(relid, AccessExclusiveLock);
 	bifang_catalog_check_adopted();
 	bifang_table_open_locked(&t, BIFANG_TABLE_DROP, CurrentMemoryContext);
 	bifang_refuse_running_insert(&t.row);
+	bifang_ownership_settle(&t.row, InvalidOid);
+	was = bifang_ownership(&t.row, InvalidOid);
 	bound = bifang_bound_tables(&t.row);
 	(void) bifang_outside_queue_intent(o, &t.row, BIFANG_INTENT_RENAME, to);
 	bifang_remove_from_catalog(&t.row);
@@ -56,6 +59,8 @@ bifang_rename_lake_table(const BifangOptions *o, BifangLakeTable *row, BifangNam
 		LockRelationOid(relid, AccessExclusiveLock);
 		bifang_bind_options(relid, row->ns, row->name);
 	}
+	if (!OidIsValid(was.writer))
+		bifang_ownership_give(row, was.owner);
 	bifang_update_marked_name(row, t.ice);
 }
 
@@ -121,19 +126,6 @@ follow_with_lake_table(const BifangOptions *o, BifangLakeTable *row, BifangName 
 		ereport(NOTICE, (errmsg("lake table %s.%s is renamed to %s.%s", from.ns, from.name, row->ns,
 								row->name)));
 	}
-	bifang_name_give(row, wanted);
-}
-
-/* Is the lake table's SQL name that of another foreign table which is bound to it? */
-static bool
-is_in_use(const BifangLakeTable *row, BifangName name)
-{
-	Oid relid = get_relname_relid(name.name, get_namespace_oid(name.ns, true));
-	BifangLakeTable other;
-	BifangOptions o;
-
-	return OidIsValid(relid) && bifang_table_is_ours(relid) &&
-		   bifang_find_bound(relid, &o, &other) && other.id == row->id;
 }
 
 void
@@ -142,14 +134,8 @@ bifang_follow_rename(Oid relid, BifangName old)
 	const BifangName now = bifang_name_of_relation(relid);
 	BifangLakeTable row;
 	BifangOptions o;
-	BifangName name;
 
-	if (bifang_name_equal(old, now) || !bifang_find_bound(relid, &o, &row))
-		return;
-	name = bifang_alias_of(&row);
-	bifang_name_give_up(row.catalog, old);
-	if (bifang_owns_lake_table(relid))
+	if (!bifang_name_equal(old, now) && bifang_owns_lake_table(relid) &&
+		bifang_find_bound(relid, &o, &row) && bifang_is_writer(relid, &row))
 		follow_with_lake_table(&o, &row, moved_name((BifangName){row.ns, row.name}, old, now));
-	else if (name.name != NULL && strcmp(name.name, old.name) == 0 && !is_in_use(&row, name))
-		bifang_name_give(&row, moved_name(name, old, now));
 }

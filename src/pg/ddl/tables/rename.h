@@ -6,10 +6,10 @@
 
 #include "postgres.h"
 
-#include "pg/catalog/tables/aliases.h"
+#include "pg/catalog/tables/ownership.h"
 
 /*
- * Updates the lake table's name or alias after its foreign table was renamed or moved, or the
+ * Renames a lake table after its managed foreign table was renamed or moved, or the
  * table's schema was renamed. `old` is the former name.
  */
 extern void bifang_follow_rename(Oid relid, BifangName old);

@@ -19,6 +19,7 @@
 #include "pg/catalog/key/key.h"
 #include "pg/catalog/replaced.h"
 #include "pg/catalog/show.h"
+#include "pg/catalog/tables/bound.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/catalog/work/warnings.h"
 #include "pg/ddl/options/alter.h"
@@ -27,6 +28,7 @@
 #include "pg/ddl/tables/create.h"
 #include "pg/ddl/tables/drop.h"
 #include "pg/ddl/tables/lifecycle.h"
+#include "pg/ddl/tables/writers.h"
 #include "pg/outside/outside.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
@@ -58,13 +60,16 @@ width_of(Oid relid)
 	return n;
 }
 
-/* Of two that are equally wide, the one with more options more likely has the key and the layout.
- */
+/* Of two that are equally wide, the one that is not read-only, or else the one with more options,
+ * more likely has the key and the layout. */
 static int
 wider_first(const ListCell *a, const ListCell *b)
 {
 	int order = width_of(lfirst_oid(b)) - width_of(lfirst_oid(a));
 
+	if (order == 0)
+		order = (bifang_table_option(lfirst_oid(a), "read_only") != NULL) -
+				(bifang_table_option(lfirst_oid(b), "read_only") != NULL);
 	if (order == 0)
 		order = list_length(GetForeignTable(lfirst_oid(b))->options) -
 				list_length(GetForeignTable(lfirst_oid(a))->options);
@@ -87,7 +92,7 @@ bifang_renew_state(Oid relid)
 	BifangOptions o;
 
 	if (r == NULL || has_got_data(r) ||
-		(bifang_find_bound(relid, &o, &row) ? row.id : 0) == r->table_id)
+		(bifang_binding_options(relid, &o) && bifang_find_named(&o, &row) ? row.id : 0) == r->table_id)
 		return r;
 	/* Another job may have brought the lake table since the state was read. */
 	r = bifang_restoring_find(relid);
@@ -135,7 +140,7 @@ bifang_renew_is_due(const BifangRestoring *r)
 	if (!is_undecided(r))
 		return false;
 	bifang_options_get(r->relid, &o);
-	return bifang_table_is_managed(&o) && is_replaceable(r, &o);
+	return bifang_options_show_present(&o) && is_replaceable(r, &o);
 }
 
 /* Does the table show a state that the new lake table will not have? */
@@ -203,7 +208,7 @@ set_aside(const BifangLakeTable *kept, const List *tables)
 	bool is_dropped = false;
 
 	bifang_foreach_oid (relid, tables)
-		if (bifang_owns_lake_table(relid))
+		if (bifang_owns_lake_table(relid) && bifang_is_writer(relid, kept))
 		{
 			BifangOptions o;
 
@@ -212,6 +217,8 @@ set_aside(const BifangLakeTable *kept, const List *tables)
 			bifang_drop_managed(&o, false);
 			is_dropped = true;
 		}
+		else
+			bifang_writers_release(relid, false);
 	ereport(WARNING,
 			(errmsg("foreign table \"%s\" gets a new lake table for the rows of the dump",
 					get_rel_name(linitial_oid(tables))),
@@ -233,25 +240,31 @@ bifang_renew_pause_feed(Oid feed, int64 table_id)
 
 /* The tables of the same dump that name the lake table. The first is the one to load it. */
 static List *
-namesakes(const BifangRestoring *r, const BifangLakeTable *row)
+namesakes(const BifangRestoring *r, const BifangLakeTable *row, Oid *writer)
 {
+	List *due = NIL;
 	List *loaders = NIL;
-	List *others = NIL;
+	List *all = NIL;
 
-	bifang_foreach_oid (relid, bifang_bound_tables(row))
+	bifang_foreach_oid (relid, bifang_tables_naming(row))
 	{
 		const BifangRestoring *other = bifang_restoring_find(relid);
 
 		if (other == NULL || other->creator != r->creator)
 			continue;
+		all = lappend_oid(all, relid);
 		if (bifang_renew_is_due(other) &&
 			GetForeignTable(relid)->serverid == GetForeignTable(r->relid)->serverid)
-			loaders = lappend_oid(loaders, relid);
-		else
-			others = lappend_oid(others, relid);
+			due = lappend_oid(due, relid);
 	}
-	list_sort(loaders, wider_first);
-	return list_concat(loaders, others);
+	list_sort(due, wider_first);
+	*writer = row->id != 0 ? bifang_lake_writer(row) : InvalidOid;
+	if (!list_member_oid(all, *writer))
+		*writer = bifang_likely_writer(row, list_concat_unique_oid(list_copy(due), all));
+	bifang_foreach_oid (relid, due)
+		if (has_privs_of_role(bifang_relation_owner(relid), bifang_relation_owner(*writer)))
+			loaders = lappend_oid(loaders, relid);
+	return list_concat_unique_oid(list_append_unique_oid(loaders, *writer), all);
 }
 
 /* The names, types and field ids of the table's columns, as a text to compare. */
@@ -286,6 +299,7 @@ twins_among(const List *tables)
 	bifang_foreach_oid (relid, tables)
 		if (relid != first && bifang_renew_is_due(bifang_restoring_find(relid)) &&
 			GetForeignTable(relid)->serverid == GetForeignTable(first)->serverid &&
+			bifang_relation_owner(relid) == bifang_relation_owner(first) &&
 			strcmp(columns_of(relid), columns_of(first)) == 0)
 			twins = lappend_oid(twins, relid);
 	return twins != NIL ? lcons_oid(first, twins) : NIL;
@@ -343,15 +357,20 @@ renew_table(const BifangRestoring *r, bool for_rows)
 	const List *tables;
 	const List *twins;
 	int64 dumped_id = 0;
+	Oid writer;
 	bool exists;
 
 	bifang_options_get(r->relid, &o);
 	if (for_rows && r->takes_catalog && superuser())
 		enter_catalog(&o);
+	/* An old dump can have rows for a second name that may no longer read them. */
+	if (superuser())
+		o.relid = InvalidOid;
 	exists = bifang_lookup_now(&o, &row);
+	o.relid = r->relid;
 	if (!for_rows && bifang_dropped_hint(&o, row.catalog) != NULL)
 		return;
-	tables = namesakes(r, &row);
+	tables = namesakes(r, &row, &writer);
 	twins = twins_among(tables);
 	complete_layout(linitial_oid(tables), twins,
 					exists && r->state != BIFANG_RESTORING_KEPT ? row.id : 0);
@@ -362,7 +381,8 @@ renew_table(const BifangRestoring *r, bool for_rows)
 		dumped_id = row.id;
 		bifang_remove_from_catalog(&row);
 	}
-	bifang_bind_as_dumped(tables, &row);
+	bifang_bind_as_dumped(tables, writer, &row);
+	bifang_writers_mark_second_names(&row);
 	if (dumped_id != 0)
 		bifang_replaced_add(dumped_id, row.id);
 	/* A dump may lack a feed's offsets, which would then ingest the dump's rows again. */
@@ -444,11 +464,28 @@ tables_without_lake_table(void)
 		if (!bifang_table_is_ours(relid) || !bifang_owns_relation(relid, GetUserId()))
 			continue;
 		bifang_options_get(relid, &o);
+		o.relid = InvalidOid; /* a table that may not read its lake table does not lack it */
 		if (bifang_options_own(&o) && o.ns != NULL && o.table != NULL &&
 			!bifang_lookup_now(&o, &row))
 			missing = lappend_oid(missing, relid);
 	}
 	return missing;
+}
+
+static void
+choose_writer(const BifangLakeTable *row, const List *missing)
+{
+	const Oid owner = bifang_lake_owner(row);
+	List *tables = NIL;
+	Oid writer;
+
+	bifang_foreach_oid (relid, missing)
+		if (bifang_names_lake_table(relid, row) &&
+			(superuser() || bifang_relation_owner(relid) == owner))
+			tables = lappend_oid(tables, relid);
+	writer = bifang_likely_writer(row, tables);
+	if (OidIsValid(writer))
+		bifang_writer_set(row, writer);
 }
 
 Datum
@@ -470,11 +507,16 @@ bifang_create_missing_tables(PG_FUNCTION_ARGS)
 		bool found;
 
 		bifang_options_get(relid, &o);
+		if (bifang_find_named(&o, &row) && !list_member_oid(bifang_bound_tables(&row), relid))
+			continue;
 		found = bifang_lookup_or_attach(&o, &row);
 		if (found)
 			bifang_bind_by_names(o.relid, &row);
 		else
 			bifang_bind_to_new_table(o.relid);
+		/* The widest table has made the lake table, but another may be meant to write it. */
+		if (bifang_lookup_now(&o, &row) && bifang_is_writer(relid, &row))
+			choose_writer(&row, missing);
 		(void) bifang_restoring_end(relid);
 		bifang_show(&result, ObjectIdGetDatum(o.relid));
 		bifang_show(&result, BoolGetDatum(!found));

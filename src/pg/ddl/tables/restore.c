@@ -190,7 +190,7 @@ inserts_replace(const BifangRestoring *r)
 	BifangOptions o;
 
 	bifang_options_get(r->relid, &o);
-	return o.managed && bifang_table_is_managed(&o) && r->creator == bifang_restoring_session();
+	return o.managed && bifang_options_show_present(&o) && r->creator == bifang_restoring_session();
 }
 
 /* Checks the first rows for a table that was restored without any. From pg_restore they are most

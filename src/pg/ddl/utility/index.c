@@ -197,6 +197,7 @@ bifang_utility_index(const BifangUtility *u, Node *stmt)
 	List *columns;
 	List *parts = NIL;
 
+	bifang_relation_check_writer(n.relid, "create an index on");
 	if (!OidIsValid(n.relid) || !bifang_columns_reach_lake(n.relid))
 		return false;
 	if (index->concurrent)

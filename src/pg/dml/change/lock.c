@@ -44,7 +44,7 @@ bifangGetForeignRowMarkType(RangeTblEntry *rte, LockClauseStrength strength)
 	if (strength == LCS_NONE)
 		return ROW_MARK_COPY;
 	bifang_options_get(rte->relid, &o);
-	if (!bifang_table_is_managed(&o))
+	if (!bifang_options_show_present(&o))
 		return ROW_MARK_COPY;
 	return strength >= LCS_FORNOKEYUPDATE ? ROW_MARK_EXCLUSIVE : ROW_MARK_SHARE;
 }

@@ -112,7 +112,7 @@ take_turns(const List *relids, Snapshot snap, int64 *table_ids, bool *usable)
 		BifangLakeTable row;
 
 		bifang_options_get(relid, &o);
-		if (!bifang_table_is_managed(&o))
+		if (!bifang_options_show_present(&o))
 			continue;
 		bifang_table_lock(&o, BIFANG_TABLE_WRITE, &row);
 		*usable &= bifang_turn_to_change(&o, row.id, snap);

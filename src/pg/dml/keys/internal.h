@@ -31,18 +31,12 @@ extern void bifang_keys_merge(const BifangKeyIndex *x, bool purge);
 
 /*
  * Raises unless the user may replace rows. An INSERT that replaces rows needs the UPDATE privilege
- * on the table that it names. It is refused under row-level security, because no policy is applied
- * to the old row.
+ * on the table itself, also through a view. It is refused under row-level security, because no
+ * policy is applied to the old row.
  */
 extern void bifang_keys_check_may_replace(EState *estate, ResultRelInfo *rri);
-/*
- * Returns how many of the leading WITH CHECK OPTIONs may be evaluated on the old row. The owner of
- * their view, and of each view inside that, must be allowed to read the table.
- */
-extern int bifang_keys_options_of_readers(EState *estate, ResultRelInfo *rri);
-/* Raises if the old row fails one of the first n_options WITH CHECK OPTIONs. */
-extern void
-bifang_keys_check_visible(EState *estate, ResultRelInfo *rri, TupleTableSlot *old, int n_options);
+/* Raises if the old row fails a WITH CHECK OPTION. */
+extern void bifang_keys_check_visible(EState *estate, ResultRelInfo *rri, TupleTableSlot *old);
 
 /* Returns the slot's key as "(a, b)=(1, 2)", or NULL if the user may not read its columns. */
 extern char *bifang_keys_describe(const ResultRelInfo *rri, const BifangBinding *to,

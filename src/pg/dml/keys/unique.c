@@ -448,13 +448,10 @@ fetch_old_row(Guard *u, const BifangKeyPlace *p, TupleTableSlot *slot)
 static void
 check_views(Guard *u, const BifangKeyPlace *p)
 {
-	const int n_options = bifang_keys_options_of_readers(u->estate, u->rri);
 	TupleTableSlot *old = ExecGetTriggerOldSlot(u->estate, u->rri);
 
-	if (n_options == 0)
-		return;
 	fetch_old_row(u, p, old);
-	bifang_keys_check_visible(u->estate, u->rri, old, n_options);
+	bifang_keys_check_visible(u->estate, u->rri, old);
 }
 
 /* Deletes the row. Returns false if another transaction has just deleted or locked it; *running may

@@ -254,12 +254,12 @@ topic_argument(Oid relid, const char *function)
 static void
 check_target(Oid relid)
 {
+	bifang_relation_check_writer(relid, "insert into");
 	if (!bifang_relation_is_managed(relid) || bifang_is_mirror(relid))
 		ereport(ERROR, (errcode(ERRCODE_WRONG_OBJECT_TYPE),
 						errmsg("a feed cannot insert into \"%s\"", get_rel_name(relid)),
 						errhint("Insert into a lake table that is no mirror. Other tables can get "
 								"their rows in the statement's WITH.")));
-	bifang_check_is_oldest(relid, "Insert into that foreign table.");
 }
 
 /* The rows may be those of the topic, as after the restore of one table. */

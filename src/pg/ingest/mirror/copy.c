@@ -135,7 +135,7 @@ check_unused(Oid relid)
 	const char *hint = "Drop that lake table with bifang.drop_table(), or give the mirrors the "
 					   "option managed.";
 
-	bifang_check_is_oldest(relid, hint);
+	bifang_relation_check_writer(relid, "mirror into");
 	if (bifang_capture_execute(
 			psprintf("SELECT FROM ONLY %s LIMIT 1", bifang_qualified_name(relid))) > 0)
 		ereport(ERROR, (errcode(ERRCODE_DUPLICATE_TABLE),

@@ -186,7 +186,7 @@ check_target(Oid relid, bool replace)
 						errmsg("\"%s\" is a mirror already", get_rel_name(relid)),
 						errhint("bifang.reload_mirror() copies its source again.")));
 	bifang_target_check_idle(relid);
-	bifang_check_is_oldest(relid, "Make that foreign table the mirror.");
+	bifang_relation_check_writer(relid, "mirror into");
 	if (!replace && bifang_capture_execute(
 						psprintf("SELECT FROM ONLY %s LIMIT 1", bifang_qualified_name(relid))) > 0)
 		ereport(ERROR,

@@ -24,6 +24,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/catalog/feeds.h"
+#include "pg/catalog/tables/ownership.h"
 #include "pg/ingest/capture/locks.h"
 #include "pg/ingest/capture/shape.h"
 #include "pg/server/sql.h"
@@ -429,6 +430,7 @@ bifang_shadow_begin(BifangPlan *p, Oid relid)
 	change.relid = create(p, get_rel_namespace(relid), psprintf("bifang_twin_%u", relid),
 						  table->serverid, options);
 	AtEOXact_GUC(true, level);
+	bifang_writer_stand_in(change.relid);
 	set_targets(p, change.relid);
 	redefine(p, &change);
 	return change.relid;
@@ -439,6 +441,7 @@ bifang_shadow_end(const BifangRun *r, BifangPlan *p, Oid relid, Oid shadow)
 {
 	const List *views = lock_with_views(r, p, relid);
 
+	bifang_writer_stand_in(InvalidOid);
 	performDeletion(&(ObjectAddress){RelationRelationId, shadow}, DROP_RESTRICT,
 					PERFORM_DELETION_INTERNAL);
 	alter_foreign_table(p, relid, views);

@@ -15,6 +15,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/catalog/store/access.h"
+#include "pg/catalog/tables/ownership.h"
 #include "pg/maintain/gc/internal.h"
 #include "pg/catalog/tables/archive.h"
 #include "pg/catalog/tables/walls.h"

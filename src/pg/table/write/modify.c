@@ -67,8 +67,10 @@ void
 bifang_modify_check_writable(const BifangOptions *o, const BifangWriteRules *rules,
 							 const char *verb)
 {
-	if (o->read_only && !rules->for_mirror && !gets_rows_of_dump(o->relid))
-		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+	if (!o->read_only || rules->for_mirror || gets_rows_of_dump(o->relid))
+		return;
+	bifang_table_check_writer(o, verb);
+	ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 						errmsg("cannot %s foreign table \"%s\"", verb, get_rel_name(o->relid)),
 						errdetail("It has the option read_only, as the mirrors of a schema do."),
 						errhint("Change the mirror's source instead.")));

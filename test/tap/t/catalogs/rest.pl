@@ -66,7 +66,7 @@ agrees("TRUNCATE takes another engine's rows too", 1);
 
 # Two of our schemas differ only in their identifier fields, and another engine's commit makes a merge necessary.
 ours(q{CREATE FOREIGN TABLE keyed (id int NOT NULL) SERVER cat; INSERT INTO keyed VALUES (1); SELECT bifang.flush('keyed')});
-theirs(q{CREATE FOREIGN TABLE keyed (id int NOT NULL) SERVER cat});
+theirs(q{CREATE FOREIGN TABLE keyed (id int NOT NULL) SERVER cat OPTIONS (table 'keyed')});
 ours(qq{BEGIN; ALTER TABLE keyed ADD x int; SELECT bifang.set_primary_key('keyed', 'id');
 \\! psql -XAtq -d '${\ $node->connstr('other') }' -c "SELECT bifang.set_property('keyed', 'a', 'b')" >/dev/null
 COMMIT});

@@ -25,7 +25,7 @@ ours($flush);
 my $second = q{CREATE FOREIGN TABLE b (i int) SERVER cat OPTIONS (table 'T')};
 $peer->modes('lakekeeper');
 like(said($second), qr/public.T is known in this database as public.t\n.*both names.*table 't'/s, 'a second spelling of a name is refused');
-theirs('CREATE FOREIGN TABLE c (i int) SERVER cat');
+theirs(q{CREATE FOREIGN TABLE c (i int) SERVER cat OPTIONS (table 'c')});
 my $first = start_script($node, q{BEGIN; CREATE FOREIGN TABLE c (i int) SERVER cat; SET application_name = first;
 	DO $$ BEGIN FOR i IN 1 .. 1500 LOOP EXIT WHEN EXISTS (SELECT FROM pg_locks WHERE NOT granted); PERFORM pg_sleep(0.02); END LOOP; END $$; COMMIT});
 $node->poll_query_until('postgres', q{SELECT count(*) = 1 FROM pg_stat_activity WHERE application_name = 'first'}) or die 'the first session has not bound';
@@ -42,7 +42,7 @@ $peer->modes('glue');
 like(said('CREATE FOREIGN TABLE g (i int) SERVER cat; INSERT INTO g VALUES (1)'), qr/WARNING.*Location information.*\nHINT.*"table_location"/, 'a refused creation names the option');
 ours("ALTER FOREIGN TABLE g OPTIONS (ADD table_location '$warehouse/g')");
 is($peer->metadata('g')->{location}, "file://$warehouse/g", '... which ALTER delivers');
-is(ours(q{SELECT (bifang.flush('g')).rows}) . theirs('CREATE FOREIGN TABLE g (i int) SERVER cat; TABLE g'), '11', '... with the rows that were inserted meanwhile');
+is(ours(q{SELECT (bifang.flush('g')).rows}) . theirs(q{CREATE FOREIGN TABLE g (i int) SERVER cat OPTIONS (table 'g'); TABLE g}), '11', '... with the rows that were inserted meanwhile');
 said('CREATE FOREIGN TABLE h (i int) SERVER cat');
 ours("DROP FOREIGN TABLE h; CREATE FOREIGN TABLE h (i int) SERVER cat OPTIONS (table_location '$warehouse/h')");
 is($peer->metadata('h')->{location}, "file://$warehouse/h", '... as does a new foreign table');
@@ -87,7 +87,7 @@ is(undelivered(), 0, '... is taken back');
 # ---- a read-only catalog ----
 
 $peer->modes;
-theirs(q{CREATE FOREIGN TABLE r (i int) SERVER cat; INSERT INTO r VALUES (1); SELECT bifang.flush('r')});
+theirs(q{CREATE FOREIGN TABLE r (i int) SERVER cat OPTIONS (table 'r'); INSERT INTO r VALUES (1); SELECT bifang.flush('r')});
 ours(q{INSERT INTO k VALUES (2)});
 $peer->modes('read-only');
 ours(q{CREATE FOREIGN TABLE r (i int) SERVER cat OPTIONS (lake_maintenance 'true')});

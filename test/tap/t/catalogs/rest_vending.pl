@@ -55,7 +55,7 @@ $peer->modes('vend');
 ours(q{CREATE FOREIGN TABLE v (i int) SERVER cat OPTIONS (table_location 's3://lake/t')});
 append($_) for 1 .. 3;
 is(ours($sum), 6, 'a mapping without keys writes and reads with vended ones');
-is(theirs("CREATE FOREIGN TABLE v (i int) SERVER cat; $sum"), 6, '... and so does another engine');
+is(theirs("CREATE FOREIGN TABLE v (i int) SERVER cat OPTIONS (table 'v'); $sum"), 6, '... and so does another engine');
 like(said("BEGIN; ALTER SERVER cat OPTIONS (catalog_delegation 'false'); $sum"), qr/credentials/, '... but not without catalog_delegation');
 
 store_requests();

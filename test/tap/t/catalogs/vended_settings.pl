@@ -102,7 +102,7 @@ for (store_requests()) { $balance{$2} = $1 if m{^(PUT|DELETE)\ (/lake/early/\S+)
 is(join(q{ }, uniq values %balance), 'DELETE', '... and removed');
 is(ours('SELECT sum(i) FROM early') . q{ } . @{ $peer->metadata('early')->{snapshots} }, '5 0', '... while their rows stay, also those of a direct load');
 is(encryption(q{SELECT FROM bifang.flush('early')}), 'aws:kms key1', '... for the next flush');
-is(theirs('CREATE FOREIGN TABLE early (i int) SERVER cat; SELECT sum(i) FROM early'), 5, '... which the catalog gets');
+is(theirs(q{CREATE FOREIGN TABLE early (i int) SERVER cat OPTIONS (table 'early'); SELECT sum(i) FROM early}), 5, '... which the catalog gets');
 $peer->put(configuration => encode_json({ defaults => { 's3.sse.type' => 'kms', 's3.sse.key' => 'key1' } }));
 is(created_and_flushed('known') . @{ $peer->metadata('known')->{snapshots} }, 3, "files that have the encryption of the catalog's configuration stay");
 $peer->put(configuration => '{}');

@@ -31,7 +31,7 @@ sub new_table
 {
 	$table = 'o' . ++$count;
 	ours(on(qq{CREATE FOREIGN TABLE %s (id int, v text) SERVER cat OPTIONS ($_[0]); INSERT INTO %s VALUES (1, 'a'), (2, 'b'), (3, 'c'); SELECT bifang.flush('%s')}));
-	theirs(on(q{CREATE FOREIGN TABLE %s (id int, v text) SERVER cat}));
+	theirs(on(q{CREATE FOREIGN TABLE %s (id int, v text) SERVER cat OPTIONS (table '%s')}));
 	return keep_files();
 }
 

@@ -21,7 +21,7 @@ sub new_table
 {
 	$table = 'k' . ++$count;
 	ours(flushed(q{CREATE FOREIGN TABLE %s (id int, v text) SERVER cat OPTIONS (primary_key 'id', on_conflict 'update'); INSERT INTO %s VALUES (1, 'a'), (2, 'b'), (3, 'c')}));
-	theirs(on(q{CREATE FOREIGN TABLE %s (id int, v text) SERVER cat}));
+	theirs(on(q{CREATE FOREIGN TABLE %s (id int, v text) SERVER cat OPTIONS (table '%s')}));
 	return head();
 }
 

@@ -91,8 +91,6 @@ for my $change ('UPDATE TBL SET n = n + 1', 'DELETE FROM TBL')
 
 create();
 agrees('WITH w AS (' . upsert(501, 600) . ' NOTHING RETURNING id) INSERT INTO TBL SELECT id + 1, 0 FROM w ON CONFLICT DO NOTHING', '... and misses those that it has not added');
-sql(q{CREATE VIEW heap_too AS TABLE heap; CREATE FOREIGN TABLE lake_too (id int, n int, s text) SERVER lake OPTIONS (namespace 'public', "table" 'lake')});
-agrees('WITH w AS (DELETE FROM TBL RETURNING id) INSERT INTO TBL_too SELECT id + 1, 0 FROM w ON CONFLICT DO NOTHING', '... also through another foreign table');
 create();
 agrees('WITH w AS (DELETE FROM TBL RETURNING id) INSERT INTO TBL SELECT id + 1, 0 FROM w', 'an INSERT finds the keys that WITH has not reached');
 agrees('WITH w AS (DELETE FROM TBL RETURNING id) UPDATE TBL t SET n = 0 WHERE EXISTS (SELECT FROM w WHERE id = t.id - 1 OFFSET 0)', '... and an UPDATE the rows');
@@ -156,29 +154,20 @@ agrees(upsert(@$_) =~ s/TBL/TBL_low/rx . ' UPDATE SET n = 1', '... and hides an 
 sql(q{ALTER FOREIGN TABLE lake OPTIONS (ADD on_conflict 'update'); UPDATE lake SET n = 500 WHERE id = 7; SELECT bifang.flush('lake'); UPDATE lake SET n = 500 WHERE id = 8});
 like(sql("INSERT INTO lake_low VALUES ($_, 1)"), qr/^44000:\ cannot\ replace/x, "a view's check option protects row $_ from an INSERT that replaces rows") for 7, 8;
 is(sql(q{BEGIN; INSERT INTO lake VALUES (998, 1); INSERT INTO lake_low VALUES (9, 0), (9, 1), (9, 1), (9, 2), (999, 3); COMMIT; SELECT n FROM lake WHERE id IN (7, 8, 9, 999) ORDER BY id}), "500\n500\n2\n3", '... and no row that the view shows');
-sql('CREATE ROLE inserter; GRANT INSERT ON lake_low TO inserter; SET ROLE inserter');
-sql('CREATE TEMP VIEW own AS SELECT * FROM lake_low WHERE s::int > 0 WITH CHECK OPTION');
-is(sql(q{INSERT INTO own VALUES (10, 1, '1')}), q{}, "another role's check option works, and reads no old row");
-like(sql(q{INSERT INTO own VALUES (7, 1, '1')}), qr/^44000/x, '... and the view inside it still protects its rows');
-sql('ALTER VIEW own RENAME TO lake_low');
-like(sql(q{INSERT INTO lake_low VALUES (7, 1, '1')}), qr/^42501/x, '... also from a view of the same name');
-sql('ALTER VIEW lake_low RESET (check_option)');
-is(sql(q{INSERT INTO lake_low VALUES (13, 1, '1')}), q{}, '... which needs no privilege without a check option');
-sql(q{RESET ROLE; CREATE VIEW middle_view AS SELECT id, n, s, s::int AS number FROM public.lake_low; ALTER VIEW middle_view OWNER TO inserter;
-	CREATE VIEW outer_view AS SELECT id, n, s FROM middle_view WHERE number > 0 WITH CHECK OPTION});
-is(sql(q{INSERT INTO outer_view VALUES (14, 1, '1')}), q{}, "another role's view inside a check option reads no old row");
-sql('CREATE VIEW numbers AS SELECT * FROM public.lake WHERE s::int > 0 WITH CHECK OPTION; GRANT INSERT ON numbers TO inserter');
-like(sql(q{INSERT INTO numbers VALUES (20, 1, '1')}), qr/^22P02.*"old"/x, "a reader gets the error of a view's condition");
-like(sql(q{SET ROLE inserter; INSERT INTO numbers VALUES (20, 1, '1'); RESET ROLE}), qr/^22P02(?!.*old)/sx, '... and another role only its code');
-is(sql(q{CREATE VIEW unchecked AS SELECT * FROM public.lake WHERE n > 0; GRANT INSERT ON unchecked TO inserter; BEGIN; SET LOCAL ROLE inserter;
-	CREATE TEMP VIEW unchecked AS SELECT * FROM unchecked WHERE s::int > 0 WITH CHECK OPTION; INSERT INTO unchecked VALUES (21, 1, '1'); ROLLBACK}), q{},
-	'a view around one without a check option may be new, and have its name');
-sql('DROP VIEW lake_low; CREATE VIEW blind AS SELECT * FROM lake WHERE s::int > 0 WITH CHECK OPTION; GRANT INSERT, UPDATE ON lake TO inserter');
-is(sql(q{BEGIN; ALTER VIEW blind OWNER TO inserter; INSERT INTO blind VALUES (12, 1, '1'); COMMIT; SELECT s FROM lake WHERE id = 12}), 1, 'a view whose owner may only write replaces rows');
+sql('CREATE ROLE inserter; CREATE VIEW barrier WITH (security_barrier) AS SELECT * FROM lake WHERE n < 0; GRANT SELECT, INSERT ON lake_low, barrier TO inserter');
+sub as_inserter { my ($sql) = @_; return sql("SET ROLE inserter; $sql; RESET ROLE"); }
+like(as_inserter("INSERT INTO $_ VALUES (10, 1, 'mine')"), qr/^42501/x, "INSERT on view $_ replaces no row") for qw(barrier lake_low);
+like(as_inserter(q{INSERT INTO barrier VALUES (10, 1, 'mine') ON CONFLICT (id) DO UPDATE SET s = 'mine'}), qr/^42501/x, '... nor does DO UPDATE');
+sql('GRANT UPDATE ON barrier TO inserter');
+like(as_inserter(q{INSERT INTO barrier VALUES (10, 1, 'mine')}), qr/^42501/x, '... nor does UPDATE on the view');
+is(as_inserter(q{INSERT INTO barrier VALUES (10, 1, 'mine') ON CONFLICT DO NOTHING}), q{}, 'DO NOTHING needs no more than INSERT');
+sql('CREATE TABLE inbox (LIKE lake); CREATE RULE passes AS ON INSERT TO inbox DO INSTEAD INSERT INTO lake (id, n, s) VALUES (new.id, new.n, new.s); GRANT INSERT ON inbox TO inserter');
+like(as_inserter(q{INSERT INTO inbox VALUES (10, 1, 'mine')}), qr/^42501/x, 'a rule replaces no row either');
+is(sql(q{SELECT count(*) FROM lake WHERE s = 'mine'}), 0, '... and the row is unchanged');
+sql('DROP TABLE inbox; GRANT UPDATE ON lake TO inserter');
+is(as_inserter(q{INSERT INTO barrier VALUES (10, 1, 'mine')}), q{}, 'UPDATE on the table lets a role replace rows through a view');
+like(as_inserter(q{INSERT INTO lake_low VALUES (11, 1, 'mine')}), qr/^42501/x, '... but a check option reads the old row, and needs SELECT');
 sql('REVOKE ALL ON lake FROM inserter');
-like(sql(q{SET ROLE inserter; CREATE TEMP VIEW own AS SELECT * FROM lake_low WHERE s::int > 0 WITH CHECK OPTION;
-	CREATE FUNCTION pg_temp.renames() RETURNS int LANGUAGE sql AS 'ALTER VIEW own RENAME TO other; SELECT 11';
-	INSERT INTO own VALUES (pg_temp.renames(), 1, '1'); DROP VIEW own; RESET ROLE}), qr/^42501/x, 'a view that gets another name meanwhile reads no old row');
 like(sql(q{WITH x AS (INSERT INTO lake VALUES (2000, 500) RETURNING id) INSERT INTO lake_low SELECT id, 1 FROM x}), qr/^4\d{4}:/x, '... and a hidden row of the same statement is not replaced');
 is(sql(q{WITH x AS (DELETE FROM lake WHERE id = -1) INSERT INTO lake_low VALUES (2001, 1), (2001, 2); SELECT n FROM lake WHERE id = 2001}), 2, 'a key may repeat beside another part of WITH');
 is(sql(q{WITH x AS (INSERT INTO lake VALUES (2002, 1)) INSERT INTO lake_low VALUES (2003, 1), (2003, 2); SELECT n FROM lake WHERE id = 2003}), 2, '... also if that adds rows');
@@ -213,18 +202,15 @@ for my $rows ([ 1, 9 ], [ 10001, 19000 ])
 	my ($first, $last) = @$rows;
 	my $replace = "INSERT INTO narrow SELECT g, 1 FROM generate_series($first, %d) g ON CONFLICT (id) DO UPDATE SET n = excluded.n";
 
-	sql("INSERT INTO wide SELECT g, 0, CASE g WHEN $last THEN 'kept' END FROM generate_series($first, $last) g");
+	sql("INSERT INTO wide SELECT g, 0, CASE g WHEN $last THEN 'kept' END FROM generate_series($first, $last) g;" . hand_over('wide', 'narrow'));
 	like(sql(sprintf $replace, $last), qr/^0A000:\ cannot\ replace/x, "rows @$rows of the log keep a column that the foreign table lacks");
 	is(sql(join q{;}, 'BEGIN', (sprintf $replace, $last - 1) x 2, 'COMMIT'), q{}, '... and those without a value are replaced');
+	sql(hand_over('narrow', 'wide'));
 }
-like(sql(q{WITH x AS (INSERT INTO wide VALUES (-1, 0, 'kept') RETURNING id) INSERT INTO narrow SELECT id, 1 FROM x ON CONFLICT (id) DO UPDATE SET n = excluded.n}),
-	qr/^0A000:\ cannot\ replace/x, '... but not a row of another part of the statement');
-like(sql(q{CREATE FUNCTION again() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO narrow VALUES (new.id, 9) ON CONFLICT (id) DO UPDATE SET n = excluded.n; RETURN NULL; END';
-	CREATE TRIGGER again AFTER INSERT ON wide FOR EACH ROW EXECUTE FUNCTION again(); INSERT INTO wide VALUES (-2, 0, 'kept')}), qr/^0A000:\ cannot\ replace/x, '... or of the statement around it');
-sql('DROP TRIGGER again ON wide');
+sql(hand_over('wide', 'narrow'));
 my $set = 'ON CONFLICT (id) DO UPDATE SET n = excluded.n';
 is(sql("BEGIN; INSERT INTO narrow VALUES (-3, 0); WITH x AS (DELETE FROM narrow WHERE id = -1) INSERT INTO narrow VALUES (-3, 1) $set; COMMIT"), q{}, 'an earlier row of the transaction is replaced');
-is(sql("WITH x AS (INSERT INTO wide VALUES (-4, 0)) INSERT INTO narrow VALUES (-5, 1), (-5, 2) $set; SELECT n FROM wide WHERE id = -5"), 2, 'and so is one of the same part of WITH');
+is(sql("WITH x AS (INSERT INTO narrow VALUES (-4, 0)) INSERT INTO narrow VALUES (-5, 1), (-5, 2) $set; SELECT n FROM wide WHERE id = -5"), 2, 'and so is one of the same part of WITH');
 
 # A restore leaves a table without its index, which the first write builds.
 my $without_index = 'DELETE FROM bifang.key_index; DELETE FROM bifang.key_entry;';
@@ -250,29 +236,6 @@ is(sql(of('lake', upsert(400, 400) . " $add; ROLLBACK")), q{}, 'an index that an
 sql(q{ALTER FOREIGN TABLE lake OPTIONS (ADD on_conflict 'update')});
 is(sql(q{BEGIN ISOLATION LEVEL REPEATABLE READ; INSERT INTO lake VALUES (600, 1); COPY lake (id, n) FROM PROGRAM 'printf "%s,7\n" 1 400 600' (FORMAT csv);
 	SELECT id FROM lake WHERE n = 7 ORDER BY id; COMMIT}), "1\n7\n400\n600", 'COPY replaces rows in a transaction with one snapshot');
-
-# The narrow table's statement waits for a row in which the other transaction has put a value.
-my $add_column = 'ALTER TABLE wide ADD s text;';
-my $fill = q{UPDATE wide SET s = 'kept' WHERE id = 2};
-for my $case (
-	[ $add_column, $fill, "INSERT INTO narrow VALUES (1, 9), (2, 9) $set", '0A000' ],
-	[ $add_column, 'UPDATE wide SET n = 1', "INSERT INTO narrow VALUES (1, 9), (2, 9) $set", q{} ],
-	[ q{}, "$add_column $fill", "INSERT INTO narrow VALUES (2, 9) $set", '40001' ],
-	[ q{ALTER FOREIGN TABLE narrow OPTIONS (ADD on_conflict 'update')}, "$add_column INSERT INTO wide SELECT g, 0, 'kept' FROM generate_series(3, 70000) g", 'INSERT INTO narrow VALUES (60000, 9)', '40001' ],
-	[ 'ALTER TABLE wide ADD e int', 'ALTER TABLE wide ALTER e TYPE int8; UPDATE wide SET e = 7', "INSERT INTO narrow VALUES (2, 9) $set", '40001' ],
-	[ q{}, "SELECT pg_advisory_xact_lock(1); $add_column $fill", 'INSERT INTO narrow SELECT 2, 9 FROM pg_advisory_xact_lock(1) ON CONFLICT (id) DO UPDATE SET n = narrow.n + 1', '40001' ],
-	[ q{}, "$add_column $fill", 'UPDATE narrow SET n = 9', '40001' ])
-{
-	my ($before, $first, $second, $state) = @$case;
-
-	sql(qq{DROP FOREIGN TABLE narrow; DROP TABLE wide; CREATE TABLE wide (id int PRIMARY KEY, n int) USING bifang; INSERT INTO wide VALUES (1, 0), (2, 0);
-		CREATE FOREIGN TABLE narrow (id int, n int) SERVER lake OPTIONS (table 'wide'); $before});
-	said($other, "BEGIN; $first");
-	my $run = start_script($node, "\\set VERBOSITY sqlstate\n$second");
-	$node->poll_query_until('postgres', 'SELECT count(*) = 1 FROM pg_locks WHERE NOT granted') or BAIL_OUT("$second: no wait");
-	said($other, 'COMMIT');
-	is(join(q{}, map { /ERROR:\s+(\w+)/x ? $1 : $_ } finish_script($run)), $state, "$second, after a wait for $first");
-}
 
 # The second statement begins while the first one's transaction is open, and must wait for it.
 sub meet

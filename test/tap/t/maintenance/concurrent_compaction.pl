@@ -93,7 +93,7 @@ sql("CREATE DATABASE other; $outside");
 theirs("CREATE EXTENSION bifang_fdw; $outside");
 begin_compaction('shared', q{}, q{}, 'rest');
 sql(both('shared', 'UPDATE %t SET n = -1 WHERE id < 500 AND id % 3 = 0') . q{;SELECT bifang.flush('shared'); DELETE FROM shared_twin WHERE id = 100});
-theirs(q{CREATE FOREIGN TABLE shared (id int, n int) SERVER rest; DELETE FROM shared WHERE id = 100; SELECT bifang.flush('shared')});
+theirs(q{CREATE FOREIGN TABLE shared (id int, n int) SERVER rest OPTIONS (table 'shared'); DELETE FROM shared WHERE id = 100; SELECT bifang.flush('shared')});
 pause_at('^PUT.*/rest/.*-m3[.]avro');
 resume($url);
 await_request('^PUT.*/rest/.*-m3[.]avro');

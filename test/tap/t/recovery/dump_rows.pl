@@ -98,7 +98,7 @@ for my $name (qw(excluded alone))
 
 sql('postgres', "CREATE DATABASE $_") for qw(bound twins inserted one_twin early passes);
 sql('bound', qq{CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse '$dir/lake');} . q{
-	CREATE FOREIGN TABLE k (i int) SERVER lake OPTIONS (primary_key 'i'); DROP FOREIGN TABLE k; CREATE FOREIGN TABLE k (i int) SERVER lake;
+	CREATE FOREIGN TABLE k (i int) SERVER lake OPTIONS (primary_key 'i'); DROP FOREIGN TABLE k; CREATE FOREIGN TABLE k (i int) SERVER lake OPTIONS (table 'k');
 	CREATE FOREIGN TABLE t (i int) SERVER lake OPTIONS (primary_key 'i'); INSERT INTO t VALUES (1), (2); INSERT INTO k TABLE t; SELECT bifang.flush('t');
 	CREATE FOREIGN TABLE ro (i int) SERVER lake OPTIONS (table 't', read_only 'true', direct_load 'false');
 	SELECT now() AS at \gset

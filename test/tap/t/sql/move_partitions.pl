@@ -119,9 +119,15 @@ is(sql(<<~'SQL'), "1\n1\nt", "a superuser's move runs the owner's functions as t
 	SELECT current_user = session_user AND current_setting('work_mem') <> '77kB';
 	SQL
 like(sql($to_heap), qr/is not a lake table/, 'a heap table does not move to the heap');
-like(sql(q{BEGIN; CREATE FOREIGN TABLE side () SERVER lake OPTIONS (table 'h0'); INSERT INTO side VALUES ('b', 1); DROP FOREIGN TABLE side;
+# Runs a statement through another foreign table of h0's lake table, as an engine would.
+sub beside
+{
+	my ($sql) = @_;
+	return q{BEGIN; CREATE FOREIGN TABLE side () SERVER lake OPTIONS (table 'h0');} . hand_over('h0', 'side') . "$sql; DROP FOREIGN TABLE side; ALTER TABLE h0 SET (managed = 'true', read_only = 'false');";
+}
+like(sql(beside(q{INSERT INTO side VALUES ('b', 1)}) . q{
 	SELECT bifang.move_to_heap('h0')}), qr/violates check constraint/, 'a row outside the bounds is not attached');
-like(sql(q{BEGIN; CREATE FOREIGN TABLE side () SERVER lake OPTIONS (table 'h0'); ALTER TABLE side ADD extra text; DROP FOREIGN TABLE side;
+like(sql(beside('ALTER TABLE side ADD extra text') . q{
 	SELECT bifang.move_to_heap('h0')}), qr/lacks column "extra" of the lake table/, 'a column that only the lake table has is not dropped');
 my $upserts = qq{SELECT bifang.move_to_lake($old, 'lake', '{"primary_key": "s", "on_conflict": "update"}')};
 like(sql(qq{BEGIN; UPDATE ev SET s = 's21' WHERE id = 20; $upserts}), qr/duplicate key/, 'on_conflict drops no row of a move');

@@ -370,11 +370,12 @@ is(sql(q{ALTER TABLE fed ADD c text, ADD b bit(3)[]; UPDATE fed SET c = 'abc', b
 # What would lose values is refused.
 make_tables(q{});
 sql(q{CREATE FOREIGN TABLE lake.narrow (id int, n bigint) SERVER lake OPTIONS (namespace 'lake', "table" 't', managed 'false'); CREATE VIEW lake.v AS SELECT word FROM lake.t});
-like(error_of("ALTER TABLE lake.narrow $_"), qr/lacks column "price"/, "$_ needs all columns") for 'ADD c int DEFAULT 1', 'ALTER n TYPE bigint USING n + 1';
-is(error_of('ALTER TABLE lake.narrow ADD digits text; ALTER TABLE lake.narrow ALTER digits TYPE varchar(2) USING digits::varchar(2)'), q{}, 'a cast that cuts nothing writes nothing');
-like(error_of('ALTER TABLE lake.t DROP n, ALTER price TYPE int'), qr/lacks column "n"/, 'a column that stays for another foreign table keeps its values');
-like(error_of('ALTER TABLE lake.t DROP n, ADD n bigint, ALTER price TYPE int'), qr/would lose its values/, 'and so does one that is added again');
-like(error_of('ALTER TABLE lake.t ALTER n TYPE text'), qr/used by foreign table narrow/, 'a field that another foreign table uses is not replaced');
+my $narrow_writes = 'BEGIN;' . hand_over('lake.t', 'lake.narrow');
+like(error_of("$narrow_writes ALTER TABLE lake.narrow $_"), qr/lacks column "price"/, "$_ needs all columns") for 'ADD c int DEFAULT 1', 'ALTER n TYPE bigint USING n + 1';
+is(error_of("$narrow_writes ALTER TABLE lake.narrow ADD digits text; ALTER TABLE lake.narrow ALTER digits TYPE varchar(2) USING digits::varchar(2)"), q{}, 'a cast that cuts nothing writes nothing');
+my $local = q{BEGIN; ALTER TABLE lake.t SET (alter_columns = 'local');};
+like(error_of("$local ALTER TABLE lake.t DROP n, ALTER price TYPE int"), qr/lacks column "n"/, 'a column that stays in the lake table keeps its values');
+like(error_of("$local ALTER TABLE lake.t DROP n, ADD n bigint, ALTER price TYPE int"), qr/would lose its values/, 'and so does one that is added again');
 like(error_of('ALTER TABLE lake.t ALTER word TYPE int USING 1 / 0'), qr/used by rule _RETURN on view/, 'a view is named before a row is read');
 like(error_of('SET bifang.create_on_ddl = off; ALTER TABLE lake.t ALTER n TYPE bigint USING n + 1'), qr/cannot compute new values/, 'USING is never ignored');
 is(rows_of('lake'), rows_of('heap'), 'and the rows are as before');

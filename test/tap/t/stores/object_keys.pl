@@ -28,7 +28,7 @@ my $http = HTTP::Tiny->new(proxy => undef, http_proxy => undef, default_headers 
 sub put_object { my ($key, $bytes) = @_; return $http->put("$store/$key", { content => $bytes })->{success} || BAIL_OUT("cannot put $key"); }
 sub create { my ($name, $location) = @_; return ours("CREATE FOREIGN TABLE $name (i int) SERVER cat OPTIONS (table_location '$location')"); }
 sub append { my ($name, $i) = @_; return ours("INSERT INTO $name VALUES ($i); SELECT FROM bifang.flush('$name')"); }
-sub their_sum { my ($name) = @_; return theirs("CREATE FOREIGN TABLE IF NOT EXISTS $name (i int) SERVER cat; SELECT sum(i) FROM $name"); }
+sub their_sum { my ($name) = @_; return theirs("CREATE FOREIGN TABLE IF NOT EXISTS $name (i int) SERVER cat OPTIONS (table '$name'); SELECT sum(i) FROM $name"); }
 sub set_path { my ($name, $what, $dir) = @_; return $peer->update($name, { action => 'set-properties', updates => { "write.$what.path" => $dir } }); }
 sub manifest_list { my ($name) = @_; return $peer->metadata($name)->{snapshots}[-1]{'manifest-list'}; }
 

@@ -4,6 +4,7 @@
  */
 #include "pg/catalog/key/key.h"
 #include "pg/catalog/store/access.h"
+#include "pg/catalog/tables/ownership.h"
 #include "pg/catalog/travel.h"
 #include "pg/table/commit/catalogs.h"
 #include "pg/scan/source/lake/internal.h"
@@ -28,6 +29,8 @@ typedef struct LakeImport
 	List *directories;	 /* of tables that the catalog has, whatever their namespace */
 	const char *catalog; /* name of the server's; NULL: another database has it */
 	bool found;			 /* it has a table of the namespace */
+	bool has_own;		 /* the user owns one of the wanted tables */
+	int n_others;		 /* wanted tables that other roles own */
 } LakeImport;
 
 static bool
@@ -87,6 +90,14 @@ import_row(void *arg, const BifangLakeTable *row)
 	l->found = true;
 	if (!bifang_import_wants(im, row->name))
 		return true;
+	if (l->catalog != NULL && !bifang_lake_is_owned_by(row, GetUserId()))
+	{
+		if (im->stmt->list_type == FDW_IMPORT_SCHEMA_LIMIT_TO)
+			bifang_refuse_stranger(row);
+		l->n_others++;
+		return true;
+	}
+	l->has_own = true;
 	schema = lake_schema(im, row->metadata_location, row->name);
 	if (schema == NULL || !bifang_import_begin(im, row->name, schema))
 		return true;
@@ -202,6 +213,19 @@ import_outside(BifangImport *im)
 }
 
 static void
+tell_of_others(const LakeImport *l)
+{
+	const char *ns = l->im->stmt->remote_schema;
+
+	if (!l->has_own)
+		ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
+						errmsg("permission denied for the lake tables of namespace \"%s\"", ns),
+						errdetail("Other roles own them."),
+						errhint("Ask their owners for privileges on their foreign tables.")));
+	ereport(NOTICE, (errmsg("lake tables of namespace \"%s\" that other roles own are left out", ns)));
+}
+
+static void
 import_catalog(LakeImport *l)
 {
 	const BifangImport *im = l->im;
@@ -212,6 +236,8 @@ import_catalog(LakeImport *l)
 	if (!im->options.remote_catalog)
 		l->catalog = bifang_catalog_enter(&im->options).name;
 	bifang_catalog_kind(&im->options)->list(&im->options, im->stmt->remote_schema, import_row, l);
+	if (l->n_others > 0)
+		tell_of_others(l);
 	if (im->options.remote_catalog)
 		return;
 	dir = psprintf("%s/%s", im->options.warehouse, bifang_to_utf8(im->stmt->remote_schema));
