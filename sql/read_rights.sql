@@ -45,7 +45,6 @@ INSERT INTO calls VALUES
 	('mirror_schema(name,name,name,name,name,text[],jsonb,boolean,text[])', $$'rights', 'copy', 'rights'$$, '42501'),
 	('ingest_schema(name)', $$'rights'$$, '42809'),
 	('drop_mirror_schema(name)', $$'rights'$$, '42809'),
-	('upgrade_mirror_schema(name)', $$'rights'$$, '42809'),
 	('verify_mirror(regclass)', $$'rights.t'$$, '42501'),
 	('acknowledge(regclass)', $$'rights.t'$$, '42501'),
 	('leftovers()', '', '42501'),

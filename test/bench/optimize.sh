@@ -50,8 +50,8 @@ sql <<SQL
 CALL add($rows + 1, ${LOG_ROWS:-100000});
 SELECT snapshot_id AS before FROM bifang.refs('t') WHERE name = 'bifang' \gset
 SELECT snapshot_id AS after FROM bifang.optimize('t', rewrite => 'none') \gset
-CREATE TABLE times AS SELECT name, seconds(format('SET bifang.as_of_snapshot = %L; %s', :before, query)) AS mixed,
-	seconds(format('SET bifang.as_of_snapshot = %L; %s', :after, query)) AS parquet FROM queries, generate_series(1, ${RUNS:-3});
+WITH times AS MATERIALIZED (SELECT name, seconds(format('SET bifang.as_of_snapshot = %L; %s', :before, query)) AS mixed,
+	seconds(format('SET bifang.as_of_snapshot = %L; %s', :after, query)) AS parquet FROM queries, generate_series(1, ${RUNS:-3}))
 SELECT format('%-10s with ${LOG_ROWS:-100000} rows in the log %s ms, after optimize %s ms: %s', name, round(1000 * min(mixed)), round(1000 * min(parquet)),
 	round(min(mixed) / min(parquet), 2)) FROM times GROUP BY name ORDER BY name;
 SQL

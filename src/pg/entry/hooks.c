@@ -18,6 +18,7 @@
 #include "utils/memutils.h"
 
 #include "pg/admin/hooks.h"
+#include "pg/catalog/partition_changes.h"
 #include "pg/catalog/point.h"
 #include "pg/ddl/events.h"
 #include "pg/ddl/utility/utility.h"
@@ -322,6 +323,7 @@ on_object_access(ObjectAccessType access, Oid class, Oid object, int column, voi
 		next_object_access(access, class, object, column, arg);
 	if (access == OAT_DROP && class == RelationRelationId && column == 0 && bifang_ddl_has_begun())
 		bifang_capture_follow_drop(object);
+	bifang_partitions_note_access(access, class, object, column, arg);
 	bifang_ddl_follow_object(access, class, object, column, arg);
 	if (access == OAT_DROP)
 		bifang_mirrors_follow_drop(class, object);

@@ -3,7 +3,8 @@
  * each table went.
  *
  * A run is written down before it begins, as one that failed, and in its own transaction as one
- * that did not. So one that takes the server down with it counts, too.
+ * that did not. So one that takes the server down with it counts, too. The table also has
+ * the last change of each parent's partitions (catalog/partition_changes.h).
  */
 #ifndef BIFANG_PG_CATALOG_WORK_WORK_H
 #define BIFANG_PG_CATALOG_WORK_WORK_H

@@ -4,6 +4,7 @@
  * Each scan finds its own table's snapshot. This file checks what no scan can see:
  *
  *   - Every table below a parent must travel. A heap partition has only its present rows.
+ *   - A parent must have had its present partitions at the wanted time.
  *   - A partition's earlier rows must lie within its present bounds, by which PostgreSQL prunes,
  *     orders and joins partitions.
  *   - Tables are flushed one by one. No table may lack a change that is older than the snapshot of
@@ -24,6 +25,7 @@
 #include "iceberg/table/history.h"
 #include "pg/catalog/feeds.h"
 #include "pg/catalog/neighbours.h"
+#include "pg/catalog/partition_changes.h"
 #include "pg/catalog/point.h"
 #include "pg/catalog/position.h"
 #include "pg/catalog/tables/archive.h"
@@ -62,6 +64,15 @@ open_moved(const BifangOptions *o, Snapshot snap, BifangPoint *point)
 
 /* Parents ------------------------------------------------------------------------------------- */
 
+BIFANG_NORETURN static void
+refuse_parent(Oid parent, const char *detail)
+{
+	ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+					errmsg("cannot read an earlier state of table \"%s\"", get_rel_name(parent)),
+					errdetail_internal("%s", detail),
+					errhint("Query its lake tables directly, or RESET the setting.")));
+}
+
 /* A feed shows no waiting records while its table travels. */
 static bool
 has_only_present(Oid relid, const BifangOptions *o)
@@ -72,28 +83,43 @@ has_only_present(Oid relid, const BifangOptions *o)
 }
 
 static void
+check_same_partitions(Oid parent, const List *members, int64 time_ms)
+{
+	bifang_foreach_oid (member, members)
+	{
+		const TimestampTz changed = get_rel_relkind(member) == RELKIND_PARTITIONED_TABLE
+										? bifang_partitions_changed_at(member)
+										: 0;
+		const int64 changed_ms = changed / 1000 + BIFANG_UNIX_MSECS;
+
+		if (changed != 0 && changed_ms > time_ms)
+			refuse_parent(parent,
+						  psprintf("A partition of \"%s\" was attached, detached or dropped at %s.",
+								   get_rel_name(member), bifang_time_text(changed_ms)));
+	}
+}
+
+static void
 check_all_travel(Oid parent, const List *members)
 {
+	BfIceAt wanted = {.kind = BF_ICE_AT_CURRENT};
 	Oid staying = InvalidOid;
-	bool travels = false;
 
 	bifang_foreach_oid (member, members)
 	{
 		const BifangOptions *o = lake_options(member);
 
-		if (o != NULL && bifang_point_wanted(o).kind != BF_ICE_AT_CURRENT &&
-			bifang_travel_is_past(bifang_travel_of(o)))
-			travels = true;
+		if (o != NULL && bifang_travel_is_past(bifang_travel_of(o)))
+			wanted = bifang_point_wanted(o);
 		else if (has_only_present(member, o))
 			staying = member;
 	}
-	if (travels && OidIsValid(staying))
-		ereport(ERROR,
-				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-				 errmsg("cannot read an earlier state of table \"%s\"", get_rel_name(parent)),
-				 errdetail("The settings of time travel do not apply to the rows of \"%s\".",
-						   get_rel_name(staying)),
-				 errhint("Query the lake tables directly, or RESET the setting.")));
+	if (wanted.kind != BF_ICE_AT_CURRENT && OidIsValid(staying))
+		refuse_parent(parent,
+					  psprintf("The settings of time travel do not apply to the rows of \"%s\".",
+							   get_rel_name(staying)));
+	if (wanted.kind == BF_ICE_AT_TIME)
+		check_same_partitions(parent, members, wanted.time_ms);
 }
 
 /* The bounds can call the owner's functions. The files' statistics answer for most bounds. */
@@ -122,12 +148,8 @@ check_bounds(Oid parent, Oid member, Snapshot snap)
 
 	if (o != NULL && get_partition_qual_relid(member) != NULL && open_moved(o, snap, &point) &&
 		exceeds_bounds(member))
-		ereport(ERROR,
-				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-				 errmsg("cannot read an earlier state of table \"%s\"", get_rel_name(parent)),
-				 errdetail("Partition \"%s\" had rows outside its present bounds.",
-						   get_rel_name(member)),
-				 errhint("Query the partitions directly, or RESET the setting.")));
+		refuse_parent(parent, psprintf("Partition \"%s\" had rows outside its present bounds.",
+									   get_rel_name(member)));
 }
 
 /* A parent stays in the range table even if all its partitions were pruned. */
@@ -162,6 +184,15 @@ typedef struct State
 	int64 lacking_ms; /* the earliest change that they are known to lack; PG_INT64_MAX for none */
 } State;
 
+/* A table that was never flushed has a state before all others. */
+static const BfIceSnapshot *
+head_of(const BifangPoint *p)
+{
+	static const BfIceSnapshot none = {.parent_id = -1};
+
+	return p->at.main != NULL ? p->at.main : &none;
+}
+
 static bool
 keeps_rows(const BfIceSnapshot *s)
 {
@@ -191,7 +222,7 @@ static int64
 first_archived_change_ms(const BifangPoint *p, Snapshot snap)
 {
 	BfArena *a = bifang_arena(CurrentMemoryContext, "archived snapshot", BIFANG_ARENA_MAX_METADATA);
-	const BfIceSnapshot *s = p->at.main;
+	const BfIceSnapshot *s = head_of(p);
 	const BfIceArchived *next;
 
 	while ((next = bifang_archive_from(p->table_id, s->sequence_number + 1, snap)) != NULL)
@@ -214,7 +245,7 @@ lacking_ms(const BifangPoint *p, Snapshot snap)
 	BifangLakeTable row;
 
 	for (int32 i = 0; i < snapshots->n; i++)
-		if (snapshots->all[i].sequence_number > p->at.main->sequence_number)
+		if (snapshots->all[i].sequence_number > head_of(p)->sequence_number)
 			ms = Min(ms, first_change_ms(&snapshots->all[i]));
 	if (!bifang_catalog_table_by_id(p->table_id, snap, &row) || !bifang_has_unpublished(&row))
 		return ms;
@@ -222,7 +253,7 @@ lacking_ms(const BifangPoint *p, Snapshot snap)
 	return Min(ms, Min(first, last) / 1000 + BIFANG_UNIX_MSECS);
 }
 
-/* The lake tables that bifang.as_of_timestamp moves. */
+/* The lake tables that bifang.as_of_timestamp moves, and the partitions that are read at main. */
 static List *
 timed_tables(const PlannedStmt *stmt)
 {
@@ -236,7 +267,9 @@ timed_tables(const PlannedStmt *stmt)
 	{
 		const BifangOptions *o = lake_options(relid);
 
-		if (o != NULL && bifang_travel_of(o).timestamp != NULL)
+		if (o != NULL && (bifang_travel_of(o).timestamp != NULL ||
+						  (get_rel_relispartition(relid) &&
+						   bf_same_text(bifang_travel_of(o).ref, BF_ICE_BRANCH_MAIN))))
 			tables = lappend(tables, unconstify(BifangOptions *, o));
 	}
 	return tables;
@@ -273,7 +306,7 @@ check_common_state(const PlannedStmt *stmt, Snapshot snap)
 
 		if (!open_moved(o, snap, &p) || p.newest || p.table_id == 0)
 			continue;
-		s = BIFANG_NEW(State, o->relid, p.table_id, rows_made_ms(p.table->metadata, p.at.main),
+		s = BIFANG_NEW(State, o->relid, p.table_id, rows_made_ms(p.table->metadata, head_of(&p)),
 					   lacking_ms(&p, snap));
 		states = lappend(states, unconstify(State *, s));
 		if (newest == NULL || s->made_ms > newest->made_ms)

@@ -138,13 +138,14 @@ $before = moment();
 prepare(q{UPDATE mixed SET n = n + 30 * (2 * id - 3); DELETE FROM attached; ALTER TABLE bounded ATTACH PARTITION attached FOR VALUES FROM (0) TO (10);
 	UPDATE nulls SET v = 1; ALTER TABLE nulls ALTER v SET NOT NULL; UPDATE accounts SET n = n + 30 * (2 * id - 3)});
 like(at($before, 'ann', 'SELECT sum(n) FROM mixed'), qr/^55000:\ cannot\ read\ an\ earlier\ state/x, 'a parent with a heap partition');
-like(at($before, 'ann', "SELECT * FROM bounded WHERE id $_"), qr/^55000:\ cannot\ read\ an\ earlier\ state/x, "rows outside the bounds: $_") for '= 15', '> 0';
+like(at($_, 'ann', 'SELECT * FROM bounded WHERE id = 15'), qr/^55000:\ cannot\ read\ an\ earlier\ state/x, 'rows outside the bounds') for $before, moment();
 is(at($before, 'ann', 'SET LOCAL constraint_exclusion = on; SELECT id FROM attached WHERE id = 15'), 15, '... which the partition itself shows');
 is($node->safe_psql('postgres', "SET bifang.as_of_timestamp = '$before'; SELECT count(*) FROM nulls WHERE v IS NULL"), 1, 'an earlier NULL');
 
 my $between = moment();
 flush('a');
 my $torn = moment();
+like(as('ann', q{SET LOCAL bifang.ref = 'main'; SELECT sum(n) FROM accounts}), qr/^55000:.*no\ common\ state/x, 'nor is there one on main');
 for my $stage ('in the log', 'flushed since')
 {
 	is(at($_, 'ann', 'SELECT n FROM accounts ORDER BY id'), "50\n50", "$stage: both tables before the transfer") for $before, $between;
@@ -155,4 +156,9 @@ for my $stage ('in the log', 'flushed since')
 my $after = moment();
 prepare('CREATE TABLE c PARTITION OF accounts FOR VALUES IN (3) USING bifang');
 is(at($after, 'ann', 'SELECT n FROM accounts WHERE id < 3 ORDER BY id'), "20\n80", 'both after the transfer, beside a later partition');
+like(at($after, 'ann', "$_; SELECT sum(n) FROM accounts WHERE id < 3"), qr/^55000:\ cannot\ read\ an\ earlier\ state/x, $_)
+	for 'ALTER TABLE accounts DETACH PARTITION b', 'DROP TABLE b', 'ALTER TABLE accounts DETACH PARTITION b; ALTER TABLE accounts ATTACH PARTITION b DEFAULT';
+prepare('DROP TABLE c');
+is(at(moment(), 'ann', 'SELECT sum(n) FROM accounts'), 100, 'later times are read');
+is(sql('DROP TABLE accounts; DROP EXTENSION bifang_fdw CASCADE; DROP TABLE mixed'), q{}, 'partitions go with their parent, and with the extension');
 done_testing();
