@@ -130,6 +130,9 @@ DROP EVENT TRIGGER bifang_on_declaration_start;
 DROP EVENT TRIGGER "~bifang_on_declaration_end";
 DROP FUNCTION bifang.on_declaration();
 DELETE FROM bifang.iceberg_namespace_properties WHERE property_key = 'bifang.automatic-schema';
+COMMENT ON COLUMN bifang.iceberg_tables.creator IS
+	'The name of the role that created the table through the REST catalog. It marks an engine''s table, and gives no right.';
+COMMENT ON COLUMN bifang.iceberg_view.owner IS 'The role that may change the view: the cluster''s system identifier, its OID there, and its name.';
 DELETE FROM bifang.engine_change WHERE kind <> 'h';
 COMMENT ON TABLE bifang.engine_change IS 'The foreign tables that left out a column which an engine has dropped. They get no new columns from engines.';
 

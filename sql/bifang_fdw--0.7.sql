@@ -73,7 +73,7 @@ COMMENT ON COLUMN bifang.iceberg_tables.table_uuid IS
 COMMENT ON COLUMN bifang.iceberg_tables.made_by IS
 	'The release that created or registered the table, from 0.5 on. Earlier libraries do not know this column, and so refuse all lake tables.';
 COMMENT ON COLUMN bifang.iceberg_tables.creator IS
-	'The role that created the table through the REST catalog. It keeps an owner''s rights there while it has USAGE on the server.';
+	'The name of the role that created the table through the REST catalog. It marks an engine''s table, and gives no right.';
 COMMENT ON SEQUENCE bifang.iceberg_tables_table_id_seq IS 'numbers of lake tables';
 
 CREATE TABLE bifang.iceberg_namespace_properties (
@@ -2245,7 +2245,7 @@ CREATE TABLE bifang.iceberg_view (
 	PRIMARY KEY (catalog_name, namespace, view_name)
 ) USING heap;
 COMMENT ON TABLE bifang.iceberg_view IS 'The views that other engines have created through the REST catalog.';
-COMMENT ON COLUMN bifang.iceberg_view.owner IS 'The name of the role that may change the view.';
+COMMENT ON COLUMN bifang.iceberg_view.owner IS 'The role that may change the view: the cluster''s system identifier, its OID there, and its name.';
 COMMENT ON COLUMN bifang.iceberg_view.metadata IS 'Iceberg''s view metadata, as JSON in UTF-8.';
 REVOKE ALL ON bifang.iceberg_view FROM PUBLIC;
 SELECT pg_catalog.pg_extension_config_dump('bifang.iceberg_view', '');

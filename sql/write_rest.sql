@@ -259,7 +259,7 @@ CALL rewrite_metadata('rc', 'v1', '', jsonb_build_object('snapshots', jsonb_buil
 SELECT left(failure('TABLE v1'), 5), ask('updateTable', at('rc:v1'), property('k', 'v'));
 SELECT ask('dropTable', at('rc:v1', '{"purgeRequested": true}'));
 
--- An engine's table can be imported at once, and stays its creator's.
+-- An engine's table is its creator's, until a foreign table writes it.
 SET ROLE regress_rc_engine;
 SELECT ask('createTable', at('none'), definition('made')), ask('createTable', at('b'), definition('made')), ask('createTable', at('b'), definition('made'));
 SELECT ask('createTable', at('b'), definition('x', jsonb_build_object('location', l)))
@@ -274,6 +274,10 @@ IMPORT FOREIGN SCHEMA b FROM SERVER rc INTO rc;
 INSERT INTO made VALUES (5);
 SET ROLE regress_rc_other;
 SELECT ask('loadTable', at('b:made'));
+SET ROLE regress_rc_engine;
+SELECT ask('loadTable', at('b:made'));
+RESET ROLE;
+ALTER FOREIGN TABLE made OWNER TO regress_rc_engine;
 SET ROLE regress_rc_engine;
 CALL flush('b:made');
 SELECT head('b:made')->'summary'->>'total-records';
@@ -317,7 +321,7 @@ SELECT ask('createTable', at('b'), definition('again', jsonb_build_object('locat
 RESET ROLE;
 REVOKE USAGE ON FOREIGN SERVER rc FROM regress_rc_engine, regress_rc_other;
 SET ROLE regress_rc_engine;
-SELECT ask('loadTable', at('c:moved'));
+SELECT ask('renameTable', NULL, '{"source": {"namespace": ["c"], "name": "moved"}, "destination": {"namespace": ["c"], "name": "again"}}');
 RESET ROLE;
 SELECT count(*) FROM bifang.check('t');
 

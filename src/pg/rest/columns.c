@@ -20,12 +20,10 @@ static void
 flush_for_required(const BifangRestTable *t, const BfIceMetadata *before,
 				   const BfIceMetadata *after)
 {
-	if (bf_ice_serve_keeps_rows_valid(before, after))
-		return;
-	bifang_foreach_oid (relid, t->foreign_tables)
-		if (bifang_has_unpublished(&t->table.row) &&
-			bifang_follow_can_require(relid, before, after))
-			(void) bifang_spi(psprintf("SELECT bifang.flush('%u'::pg_catalog.regclass)", relid));
+	if (!bf_ice_serve_keeps_rows_valid(before, after) && OidIsValid(t->writer) &&
+		bifang_has_unpublished(&t->table.row) &&
+		bifang_follow_can_require(t->writer, before, after))
+		(void) bifang_spi(psprintf("SELECT bifang.flush('%u'::pg_catalog.regclass)", t->writer));
 }
 
 void

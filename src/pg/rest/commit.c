@@ -117,9 +117,9 @@ store_for_writing(const BifangRestTable *t)
 	BfIceTable ice = *table->ice;
 	Oid writer = GetUserId();
 
-	if (t->foreign_tables != NIL)
+	if (OidIsValid(t->writer))
 	{
-		writer = bifang_relation_owner(linitial_oid(t->foreign_tables));
+		writer = bifang_relation_owner(t->writer);
 		ice.location.store = bifang_store_of_row(&table->row);
 	}
 	bifang_options_check_write(&table->options);

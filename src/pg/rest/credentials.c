@@ -26,6 +26,14 @@ check_vending(BifangRest *r, BfStatus status, const BfError *err)
 	BIFANG_CHECK(status, err);
 }
 
+bool
+bifang_rest_asks_for_keys(const BifangRest *r)
+{
+	const char *delegation = bf_ice_json_text(r->parameters, "delegation");
+
+	return delegation != NULL && strstr(delegation, "vended-credentials") != NULL;
+}
+
 const char *
 bifang_rest_vend(BifangRest *r, const char *table_dir, bool may_write)
 {

@@ -47,8 +47,7 @@ tables_to_flush(const BifangRestTable *t)
 		else if (follows_a_source(relid))
 			relids = lappend_oid(relids, relid);
 	if (relids == NIL && bifang_has_unpublished(&t->table.row))
-		relids =
-			list_make1_oid(t->foreign_tables != NIL ? linitial_oid(t->foreign_tables) : InvalidOid);
+		relids = list_make1_oid(t->writer);
 	return relids;
 }
 

@@ -28,11 +28,14 @@ typedef struct BifangRestTable
 	BifangTable table;
 	BifangRestRight right;
 	List *foreign_tables; /* OIDs of the foreign tables that show the table's current state */
-	bool is_read_only;	  /* all these foreign tables have the option read_only */
+	Oid writer;			  /* InvalidOid: no foreign table writes the table */
+	bool is_read_only;	  /* the writer has the option read_only */
 } BifangRestTable;
 
 /* Returns true if the role has SELECT on the table at all. It reads no file. */
 extern bool bifang_rest_is_visible(const BifangRest *r, const BifangLakeTable *row);
+/* The same for a table that the role does not own. */
+extern bool bifang_rest_is_granted(const BifangRest *r, const BifangLakeTable *row);
 
 /* Looks up a table's catalog row under the latest snapshot. Returns false if there is none. */
 extern bool bifang_rest_find(const BifangRest *r, BifangName name, BifangLakeTable *row);
@@ -53,6 +56,7 @@ extern void bifang_rest_require_usage(BifangRest *r, const char *action);
 
 /* Vended storage credentials. See credentials.c. */
 
+extern bool bifang_rest_asks_for_keys(const BifangRest *r);
 /*
  * Vends storage credentials for a table's directory, as the JSON object of a StorageCredential's
  * "config". Returns NULL if the server vends none there. The caller has checked the role's right.
@@ -168,6 +172,11 @@ extern const char *bifang_rest_free_location(BifangRest *r, BifangName name, con
  * there. `table_id` is that table, or 0 for a new one. `uuid` may be NULL. */
 extern BifangRestDirectory
 bifang_rest_check_directory(BifangRest *r, const char *location, int64 table_id, const char *uuid);
+/*
+ * True if a staged table must not get the directory that the role has chosen. Nothing reserves that
+ * directory, so another role's table could get it while the vended keys last.
+ */
+extern bool bifang_rest_keys_could_reach_others(const BifangRest *r, const char *dir);
 /*
  * Signs a new table's uuid, as proof that its directory was empty. The engine writes files there
  * before its commit, and nothing is stored until then, so the uuid that it sends back must carry

@@ -16,10 +16,11 @@
 /* With $2 as '', every name is within. */
 #define WITHIN(column) "($2 = '' OR " column " = $2 OR starts_with(" column ", $2 || '.'))"
 
-/* The tables of the catalog $1 from the namespace $2 downward, which may be '': namespace, name and
- * creator. */
+/* The tables of the catalog $1 from the namespace $2 downward, which may be '': namespace, name,
+ * creator and id. */
 static const char tables_sql[] =
-	"SELECT table_namespace, table_name, creator FROM bifang.iceberg_tables WHERE catalog_name "
+	"SELECT table_namespace, table_name, creator, table_id FROM bifang.iceberg_tables WHERE "
+	"catalog_name "
 	"= $1 AND coalesce(iceberg_type, 'TABLE') = 'TABLE' AND " WITHIN("table_namespace");
 
 List *
@@ -37,7 +38,8 @@ bifang_rest_visible_tables(const BifangRest *r, const char *ns)
 		*row = (BifangLakeTable){.catalog = r->catalog.name,
 								 .ns = bifang_spi_text(&rows, i, 1),
 								 .name = bifang_spi_text(&rows, i, 2),
-								 .creator = bifang_spi_text(&rows, i, 3)};
+								 .creator = bifang_spi_text(&rows, i, 3),
+								 .id = DatumGetInt64(bifang_spi_value(&rows, i, 4))};
 		if (bifang_rest_is_visible(r, row))
 			tables = lappend(tables, row);
 	}
@@ -73,9 +75,11 @@ visible_schemas(const char *ns)
 static List *
 visible_namespaces(const BifangRest *r, const char *ns)
 {
-	List *names = bifang_rest_view_namespaces(r, ns);
+	List *names = NIL;
 	BifangSpiRows rows;
 
+	bifang_foreach (BifangEngineView, view, bifang_rest_visible_views(r, ns))
+		names = lappend(names, unconstify(char *, view->ns));
 	if (!r->has_usage)
 	{
 		bifang_foreach (BifangLakeTable, table, bifang_rest_visible_tables(r, ns))
@@ -112,7 +116,7 @@ bool
 bifang_rest_has_members(const BifangRest *r, const char *ns)
 {
 	return bifang_rest_sql(members_sql, r->catalog.name, ns, NULL).n > 0 ||
-		   bifang_rest_view_namespaces(r, ns) != NIL;
+		   bifang_rest_has_views(r, ns);
 }
 
 /* Pages ---------------------------------------------------------------------------------------- */

@@ -20,11 +20,7 @@
 static const char *
 requested_credentials(BifangRest *r, const char *table_dir, bool may_write)
 {
-	const char *delegation = bf_ice_json_text(r->parameters, "delegation");
-
-	return delegation != NULL && strstr(delegation, "vended-credentials") != NULL
-			   ? bifang_rest_vend(r, table_dir, may_write)
-			   : NULL;
+	return bifang_rest_asks_for_keys(r) ? bifang_rest_vend(r, table_dir, may_write) : NULL;
 }
 
 static void

@@ -201,6 +201,12 @@ bifang_rest_check_directory(BifangRest *r, const char *location, int64 table_id,
 	return (BifangRestDirectory){dir, is_new};
 }
 
+bool
+bifang_rest_keys_could_reach_others(const BifangRest *r, const char *dir)
+{
+	return bf_is_uri(dir) && bifang_rest_asks_for_keys(r) && !may_write_anywhere();
+}
+
 void
 bifang_rest_check_unmoved(BifangRest *r, const BfIceTable *t)
 {

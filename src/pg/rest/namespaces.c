@@ -4,13 +4,18 @@
  *
  * A schema is a namespace too, also without such rows.
  * As in Iceberg's SQL catalog, the property "exists" keeps a namespace that has nothing else.
+ *
+ * A namespace belongs to the owner of its schema. One that was created without a schema belongs to
+ * its creator. Only that role and the server's owner change or drop it.
  */
 #include "pg/rest/internal.h"
 
 #include "catalog/namespace.h"
 #include "mb/pg_wchar.h"
+#include "miscadmin.h"
 #include "utils/json.h"
 
+#include "pg/catalog/tables/creators.h"
 #include "pg/ddl/tables/lifecycle.h"
 #include "pg/rest/sql_objects.h"
 #include "pg/server/encoding.h"
@@ -103,6 +108,40 @@ set_properties(BifangRest *r, const char *ns, const char *member)
 
 #define OF_NAMESPACE " WHERE catalog_name = $1 AND namespace = $2"
 
+static const char creator_sql[] = "SELECT property_value FROM " PROPERTIES OF_NAMESPACE
+								  " AND property_key = '" BIFANG_NAMESPACE_CREATOR "'";
+
+static bool
+owns_namespace(const BifangRest *r, const char *ns)
+{
+	const BifangSpiRows creator = bifang_rest_sql(creator_sql, r->catalog.name, ns, NULL);
+
+	return r->owns_catalog || (creator.n > 0 ? bifang_is_creator(bifang_spi_text(&creator, 0, 1))
+											 : bifang_rest_owns_schema(ns));
+}
+
+static void
+require_owner(BifangRest *r, const char *ns, const char *action)
+{
+	if (!owns_namespace(r, ns))
+		bifang_rest_refuse(r, BF_SERVE_FORBIDDEN,
+						   "Role %s may not %s namespace %s. It must own the schema or the server, "
+						   "or be the creator of a namespace without a schema.",
+						   GetUserNameFromId(GetUserId(), false), action, ns);
+}
+
+/* A name is open to all, as a schema's is. The properties are for those who work there. */
+static bool
+may_read_properties(const BifangRest *r, const char *ns)
+{
+	if (owns_namespace(r, ns) || bifang_rest_has_schema_privilege(ns, "USAGE, CREATE"))
+		return true;
+	bifang_foreach (const BifangLakeTable, table, bifang_rest_visible_tables(r, ns))
+		if (strcmp(table->ns, ns) == 0 && bifang_rest_is_granted(r, table))
+			return true;
+	return false;
+}
+
 /* The properties that engines see: key and value. */
 static const char properties_sql[] =
 	"SELECT property_key, property_value FROM " PROPERTIES OF_NAMESPACE
@@ -113,9 +152,11 @@ static const char properties_sql[] =
 static void
 put_namespace(BifangRest *r, const char *ns)
 {
-	const BifangSpiRows rows = bifang_rest_sql(properties_sql, r->catalog.name, ns, NULL);
+	BifangSpiRows rows = bifang_rest_sql(properties_sql, r->catalog.name, ns, NULL);
 	bool needs_location = r->has_usage;
 
+	if (rows.n > 0 && !may_read_properties(r, ns))
+		rows.n = 0;
 	appendStringInfoString(&r->answer, "{\"namespace\":");
 	bifang_rest_put_namespace(r, ns);
 	appendStringInfoString(&r->answer, ",\"properties\":{");
@@ -155,10 +196,17 @@ bifang_rest_create_namespace(BifangRest *r)
 	if (strstr(psprintf(".%s.", ns), "..") != NULL)
 		bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST, "A level of a namespace cannot be empty");
 	/* A script may create the schema in SQL, and then the namespace through an engine. */
-	if (is_in_catalog(r, ns) || !bifang_rest_keep_namespace(r, ns))
+	if (is_in_catalog(r, ns) ||
+		(OidIsValid(bifang_rest_schema_of(ns)) && !bifang_rest_may_create_in(ns) &&
+		 !owns_namespace(r, ns)) ||
+		!bifang_rest_keep_namespace(r, ns))
 		bifang_rest_refuse(r, BF_SERVE_EXISTS, "Namespace already exists: %s", ns);
 	bifang_rest_create_schema(r, ns);
-	(void) set_properties(r, ns, "properties");
+	if (!OidIsValid(bifang_rest_schema_of(ns)))
+		(void) bifang_rest_sql(set_property_sql, r->catalog.name, ns, BIFANG_NAMESPACE_CREATOR,
+							   bifang_creator_text(GetUserId()), NULL);
+	if (owns_namespace(r, ns))
+		(void) set_properties(r, ns, "properties");
 	put_namespace(r, ns);
 }
 
@@ -185,6 +233,11 @@ bifang_rest_drop_namespace(BifangRest *r)
 
 	bifang_rest_require_usage(r, "drop a namespace");
 	bifang_rest_require_namespace(r, ns);
+	/* A role that could create the namespace of a schema may undo that. */
+	if (!bifang_rest_may_create_in(ns) ||
+		bifang_rest_sql(properties_sql, r->catalog.name, ns, NULL).n > 0 ||
+		bifang_rest_sql(creator_sql, r->catalog.name, ns, NULL).n > 0)
+		require_owner(r, ns, "drop");
 	if (bifang_rest_has_members(r, ns))
 		bifang_rest_refuse(r, BF_SERVE_NOT_EMPTY, "Namespace %s is not empty", ns);
 	if (!bifang_rest_drop_schema(r, ns) && !is_in_catalog(r, ns))
@@ -208,6 +261,7 @@ bifang_rest_update_properties(BifangRest *r)
 
 	bifang_rest_require_usage(r, "change a namespace");
 	bifang_rest_require_namespace(r, ns);
+	require_owner(r, ns, "change");
 	if (removals != NULL && !json_is_null(removals) && !json_is_array(removals))
 		bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST, "\"removals\" must be an array");
 	(void) bifang_rest_keep_namespace(r, ns);

@@ -4,13 +4,15 @@
  * The protocol names lake tables, and SQL grants privileges on foreign tables. A role gets the
  * highest right that one of these gives it:
  *
- *   READ    SELECT on a foreign table that shows all of the lake table and its history; or USAGE
- *           on the server while only an automatic table is bound
- *   WRITE   moreover INSERT, UPDATE and DELETE, because a snapshot can do any of them
- *   ALTER   ownership of a foreign table; or USAGE on the server while no foreign table is bound,
- *           since the role could create the first one.
- *   DROP    ownership of a managed foreign table, or of the catalog's server; or USAGE on the
- *           server, for a table that the role has created through this catalog
+ *   READ    SELECT on a foreign table that shows all of the lake table and its history
+ *   WRITE   moreover INSERT, UPDATE and DELETE on its writer, because a snapshot can do any of them
+ *   ALTER   ownership of the lake table (pg/catalog/tables/ownership.h), and USAGE on its writer's
+ *           schema, or without a writer on the server
+ *   DROP    the same for a managed table or one that an engine has created; or ownership of the
+ *           catalog's server
+ *
+ * USAGE on the server opens no table. Nor do privileges on columns, because the files keep a column
+ * after it is dropped.
  */
 #include "pg/rest/internal.h"
 
@@ -22,40 +24,27 @@
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 
+#include "iceberg/table/columns.h"
 #include "pg/catalog/store/access.h"
+#include "pg/catalog/tables/bound.h"
+#include "pg/catalog/tables/subsets.h"
 #include "pg/ddl/columns/follow.h"
-#include "pg/ddl/options/table_options.h"
-#include "pg/ddl/tables/automatic.h"
 #include "pg/ddl/tables/lifecycle.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/server/encoding.h"
 #include "pg/server/lists.h"
-#include "pg/server/version.h"
 
 #define WRITING (ACL_INSERT | ACL_UPDATE | ACL_DELETE)
 
 /* Foreign tables ------------------------------------------------------------------------------- */
 
-/* Those of every server that shares the catalog. */
-static List *
-bound_tables(const BifangRest *r, const BifangLakeTable *row)
-{
-	List *relids = NIL;
-
-	bifang_foreach_oid (serverid, r->servers)
-		relids = list_concat(relids, bifang_tables_bound_to(row, serverid));
-	return relids;
-}
-
-/* Returns false for a table that shows an earlier state, changes, or another table. */
+/* Returns false for a table that shows an earlier state or changes, or whose server is shut out of
+ * the catalog. */
 static bool
-current_options(Oid relid, BifangOptions *o)
+present_options(const BifangRest *r, Oid relid, BifangOptions *o)
 {
-	const ForeignTable *table = GetForeignTable(relid);
-
-	bifang_server_options_get(table->serverid, o);
-	bifang_option_take(table->options, BF_ON_TABLE, o);
-	return bifang_table_is_managed(o);
+	return bifang_binding_options(relid, o) && bifang_options_show_present(o) &&
+		   list_member_oid(r->servers, o->serverid);
 }
 
 static bool
@@ -64,58 +53,71 @@ may_select(Oid relid)
 	return DatumGetBool(DirectFunctionCall2(has_schema_privilege_id,
 											ObjectIdGetDatum(get_rel_namespace(relid)),
 											CStringGetTextDatum("USAGE"))) &&
-		   (pg_class_aclcheck(relid, GetUserId(), ACL_SELECT) == ACLCHECK_OK ||
-			pg_attribute_aclcheck_all(relid, GetUserId(), ACL_SELECT, ACLMASK_ALL) == ACLCHECK_OK);
+		   pg_class_aclcheck(relid, GetUserId(), ACL_SELECT) == ACLCHECK_OK;
 }
 
-/* Why the foreign table shows less than the files do, or NULL. An owner, and a role with USAGE on
- * the server, could lift both restrictions in SQL. */
-static const char *
-restriction(const BifangRest *r, Oid relid, const BifangOptions *o, const BfIceTable *ice)
+static int32
+count_fields(const BfField *fields, int32 n)
 {
-	const char *column;
+	int32 count = 0;
 
-	if (r->has_usage || ice == NULL)
-		return NULL;
+	check_stack_depth();
+	for (int32 i = 0; i < n; i++)
+		count += 1 + count_fields(fields[i].children, fields[i].n_children);
+	return count;
+}
+
+/* True if files may have values of a column or a member that the table has lost. */
+static bool
+has_lost_fields(const BfIceTable *ice)
+{
+	const BfSchema *schema = ice->schema;
+
+	for (int32 i = 0; i < schema->n_fields; i++)
+		if (bf_ice_is_retired(&schema->fields[i]))
+			return true;
+	return count_fields(schema->fields, schema->n_fields) < ice->metadata->last_column_id;
+}
+
+/* Why the foreign table shows less than the files do, or NULL. */
+static const char *
+restriction(const BifangOptions *o, bool is_writer, const BfIceTable *ice)
+{
+	const char *name = get_rel_name(o->relid);
+	const char *column = bifang_hidden_column(o->relid, ice->schema);
+
 	if (!o->time_travel)
 		return psprintf("Foreign table %s has time_travel off, and the files show deleted rows.",
-						get_rel_name(relid));
-	column = bifang_hidden_column(relid, ice->schema);
-	return column == NULL ? NULL
-						  : psprintf("Foreign table %s does not show all of column %s. Its owner "
-									 "can change that with ALTER FOREIGN TABLE.",
-									 get_rel_name(relid), bifang_shown(column));
+						name);
+	if (column != NULL)
+		return psprintf("Foreign table %s does not show all of column %s. Its owner can change "
+						"that with ALTER FOREIGN TABLE.",
+						name, bifang_shown(column));
+	if ((!is_writer || bifang_subset_is_recorded(o->relid)) && has_lost_fields(ice))
+		return psprintf(
+			"The files keep a dropped column, which foreign table %s may not have shown.", name);
+	return NULL;
 }
 
 /* Rights --------------------------------------------------------------------------------------- */
 
-static bool
-is_creator(const BifangLakeTable *row)
-{
-	const Oid creator = row->creator != NULL ? get_role_oid(row->creator, true) : InvalidOid;
-
-	return OidIsValid(creator) && has_privs_of_role(GetUserId(), creator);
-}
-
 /* *why gets the restriction of a foreign table that the role may read. Without `ice`, no
  * restriction counts. */
 static BifangRestRight
-right_by_table(const BifangRest *r, Oid relid, const BfIceTable *ice, const char **why)
+right_by_grants(const BifangOptions *o, bool is_writer, const BfIceTable *ice, const char **why)
 {
 	const char *restricted;
-	BifangOptions o;
 
-	if (!current_options(relid, &o) || !may_select(relid))
+	if (!may_select(o->relid))
 		return BIFANG_REST_NONE;
-	if (bifang_owns_relation(relid, GetUserId()))
-		return bifang_owns_lake_table(relid) ? BIFANG_REST_DROP : BIFANG_REST_ALTER;
-	restricted = restriction(r, relid, &o, ice);
+	restricted = ice != NULL ? restriction(o, is_writer, ice) : NULL;
 	if (restricted != NULL)
 	{
 		*why = restricted;
 		return BIFANG_REST_NONE;
 	}
-	return !o.read_only && pg_class_aclmask(relid, GetUserId(), WRITING, ACLMASK_ALL) == WRITING
+	return is_writer && !o->read_only &&
+				   pg_class_aclmask(o->relid, GetUserId(), WRITING, ACLMASK_ALL) == WRITING
 			   ? BIFANG_REST_WRITE
 			   : BIFANG_REST_READ;
 }
@@ -124,18 +126,21 @@ static BifangRestRight
 right_of(const BifangRest *r, const BifangLakeTable *row, const BfIceTable *ice, const char **why)
 {
 	BifangRestRight best = BIFANG_REST_NONE;
-	List *relids;
+	Oid writer;
 
-	if (r->owns_catalog || (r->has_usage && is_creator(row)))
+	if (r->owns_catalog)
 		return BIFANG_REST_DROP;
-	relids = bound_tables(r, row);
-	if (relids == NIL && r->has_usage)
-		return BIFANG_REST_ALTER;
-	if (r->has_usage && list_length(relids) == 1 && bifang_is_automatic(linitial_oid(relids)))
-		best = BIFANG_REST_READ;
-	bifang_foreach_oid (relid, relids)
+	writer = bifang_lake_writer(row);
+	if (bifang_lake_is_owned_by(row, GetUserId()) &&
+		(OidIsValid(writer) ? may_select(writer) : r->has_usage))
+		return row->creator != NULL || OidIsValid(bifang_managing_table(row)) ? BIFANG_REST_DROP
+																			  : BIFANG_REST_ALTER;
+	bifang_foreach_oid (relid, bifang_bound_tables(row))
 	{
-		const BifangRestRight right = right_by_table(r, relid, ice, why);
+		BifangOptions o;
+		const BifangRestRight right = present_options(r, relid, &o)
+										  ? right_by_grants(&o, relid == writer, ice, why)
+										  : BIFANG_REST_NONE;
 
 		best = Max(best, right);
 	}
@@ -150,12 +155,17 @@ bifang_rest_is_visible(const BifangRest *r, const BifangLakeTable *row)
 	return right_of(r, row, NULL, &why) != BIFANG_REST_NONE;
 }
 
+bool
+bifang_rest_is_granted(const BifangRest *r, const BifangLakeTable *row)
+{
+	return !bifang_lake_is_owned_by(row, GetUserId()) && bifang_rest_is_visible(r, row);
+}
+
 static const char *const needs[] = {
 	[BIFANG_REST_READ] = "It needs SELECT on the foreign table, and USAGE on its schema.",
-	[BIFANG_REST_WRITE] =
-		"It needs INSERT, UPDATE and DELETE on a foreign table that is not read_only.",
+	[BIFANG_REST_WRITE] = "It needs INSERT, UPDATE and DELETE on the foreign table that writes it.",
 	[BIFANG_REST_ALTER] = "It must own the foreign table.",
-	[BIFANG_REST_DROP] = "It must own the server or the managed foreign table, or be the creator."};
+	[BIFANG_REST_DROP] = "It must own the server or the managed foreign table."};
 
 static void
 forbid(BifangRest *r, const BifangLakeTable *row, const char *action, const char *why)
@@ -196,7 +206,6 @@ BifangRestTable *
 bifang_rest_open_row(BifangRest *r, BifangName name)
 {
 	BifangRestTable *t = palloc0(sizeof *t);
-	bool is_writable = false;
 	const char *why;
 
 	t->table.options = bifang_rest_options(r, name);
@@ -204,15 +213,14 @@ bifang_rest_open_row(BifangRest *r, BifangName name)
 		bifang_rest_refuse(r, BF_SERVE_NO_TABLE, "Table does not exist: %s.%s", name.ns, name.name);
 	t->right = right_of(r, &t->table.row, NULL, &why);
 	bifang_rest_require(r, t, BIFANG_REST_READ, "read");
-	bifang_foreach_oid (relid, bound_tables(r, &t->table.row))
+	t->writer = bifang_lake_writer(&t->table.row);
+	bifang_foreach_oid (relid, bifang_bound_tables(&t->table.row))
 	{
 		BifangOptions o;
 
-		if (!current_options(relid, &o))
+		if (!present_options(r, relid, &o))
 			continue;
-		/* Nobody has chosen to let an automatic table write. */
-		is_writable |= !o.read_only && !o.automatic;
-		t->is_read_only = (t->is_read_only || o.read_only) && !is_writable;
+		t->is_read_only |= relid == t->writer && o.read_only;
 		t->foreign_tables = lappend_oid(t->foreign_tables, relid);
 	}
 	return t;

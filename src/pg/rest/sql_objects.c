@@ -5,14 +5,18 @@
 
 #include "catalog/catalog.h"
 #include "catalog/namespace.h"
+#include "catalog/pg_namespace.h"
 #include "foreign/foreign.h"
 #include "miscadmin.h"
 #include "storage/lmgr.h"
 #include "utils/acl.h"
 #include "utils/fmgrprotos.h"
+#include "utils/syscache.h"
 
 #include "pg/catalog/key/key.h"
+#include "pg/catalog/tables/subsets.h"
 #include "pg/catalog/work/warnings.h"
+#include "pg/ddl/columns/follow.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/ddl/tables/automatic.h"
 #include "pg/ddl/tables/lifecycle.h"
@@ -63,13 +67,29 @@ bifang_rest_schema_of(const char *ns)
 }
 
 bool
-bifang_rest_may_create_in(const char *ns)
+bifang_rest_has_schema_privilege(const char *ns, const char *privileges)
 {
 	const Oid schema = bifang_rest_schema_of(ns);
 
 	return OidIsValid(schema) &&
 		   DatumGetBool(DirectFunctionCall2(has_schema_privilege_id, ObjectIdGetDatum(schema),
-											CStringGetTextDatum("CREATE")));
+											CStringGetTextDatum(privileges)));
+}
+
+bool
+bifang_rest_may_create_in(const char *ns)
+{
+	return bifang_rest_has_schema_privilege(ns, "CREATE");
+}
+
+bool
+bifang_rest_owns_schema(const char *ns)
+{
+	const Oid schema = bifang_rest_schema_of(ns);
+
+	return OidIsValid(schema) &&
+		   has_privs_of_role(GetUserId(), GetSysCacheOid1(NAMESPACEOID, Anum_pg_namespace_nspowner,
+														  ObjectIdGetDatum(schema)));
 }
 
 void
@@ -93,11 +113,18 @@ bifang_rest_drop_schema(BifangRest *r, const char *ns)
 
 /* Tables --------------------------------------------------------------------------------------- */
 
+typedef struct Import
+{
+	BifangOptions options;
+	Oid owner; /* of the lake table */
+} Import;
+
 /* IMPORT knows how to declare the columns, the key and the comments. */
 static void
 import_table(void *arg)
 {
-	const BifangOptions *o = arg;
+	const Import *import = arg;
+	const BifangOptions *o = &import->options;
 	Oid relid;
 
 	(void) bifang_spi(
@@ -110,6 +137,10 @@ import_table(void *arg)
 				(errcode(ERRCODE_FDW_INVALID_DATA_TYPE),
 				 errmsg("lake table %s.%s cannot be imported", o->ns, o->table),
 				 errhint("Declare a foreign table with the columns that PostgreSQL can read.")));
+	if (import->owner != GetUserId())
+		(void) bifang_spi(psprintf("ALTER FOREIGN TABLE %s OWNER TO %s",
+								   bifang_qualified_name(relid),
+								   quote_identifier(GetUserNameFromId(import->owner, false))));
 	bifang_set_table_option(relid, "managed", "true");
 	bifang_set_table_option(relid, "automatic", "true");
 }
@@ -119,12 +150,12 @@ Oid
 bifang_rest_create_relation(BifangRest *r, const BifangLakeTable *row)
 {
 	const BifangName name = {row->ns, row->name};
-	BifangOptions o = bifang_rest_options(r, name);
+	Import import = {bifang_rest_options(r, name), bifang_lake_owner(row)};
 
 	if (!bifang_rest_may_create_in(name.ns) || strlen(name.name) >= NAMEDATALEN ||
 		(r->catalog.standing == BIFANG_CATALOG_SHARED && !r->owns_catalog) ||
-		OidIsValid(bifang_relation_named(name)) || OidIsValid(bifang_managing_table(row)) ||
-		!bifang_rest_try(r, import_table, &o))
+		OidIsValid(bifang_relation_named(name)) || OidIsValid(bifang_lake_writer(row)) ||
+		!bifang_rest_try(r, import_table, &import))
 		return InvalidOid;
 	return bifang_relation_named(name);
 }
@@ -151,13 +182,25 @@ bifang_rest_rename_relation(BifangRest *r, Oid relid, BifangName to)
 			bifang_rest_try(r, rename_relation, &(Renaming){relid, to}));
 }
 
-void
-bifang_rest_drop_relation(BifangRest *r, Oid relid)
+bool
+bifang_rest_shows_less(Oid relid, const BfIceTable *t)
 {
 	BifangOptions o;
 
 	bifang_options_get(relid, &o);
-	if (bifang_dependents_of(relid) == NULL && !o.check_commits)
+	return (!o.time_travel && bifang_table_option(relid, "time_travel") != NULL) ||
+		   (!o.automatic && (t == NULL || bifang_hidden_column(relid, t->schema) != NULL ||
+							 bifang_subset_is_recorded(relid)));
+}
+
+void
+bifang_rest_drop_relation(BifangRest *r, Oid relid, const BfIceTable *t)
+{
+	BifangOptions o;
+
+	bifang_options_get(relid, &o);
+	if (bifang_dependents_of(relid) == NULL && !o.check_commits &&
+		(t == NULL || !bifang_rest_shows_less(relid, t)))
 		(void) bifang_rest_try(r, run_statement,
 							   psprintf("DROP TABLE %s", bifang_qualified_name(relid)));
 }

@@ -17,6 +17,9 @@ extern bool bifang_rest_try(BifangRest *r, void (*work)(void *arg), void *arg);
 
 /* Returns the schema that is the namespace, or InvalidOid. System schemas are no namespaces. */
 extern Oid bifang_rest_schema_of(const char *ns);
+/* True if the namespace is a schema on which the role has one of the privileges. */
+extern bool bifang_rest_has_schema_privilege(const char *ns, const char *privileges);
+extern bool bifang_rest_owns_schema(const char *ns);
 /* True if the namespace is a schema in which the role may create tables. */
 extern bool bifang_rest_may_create_in(const char *ns);
 /* Creates the namespace's schema, unless it exists. */
@@ -26,17 +29,22 @@ extern void bifang_rest_create_schema(BifangRest *r, const char *ns);
 extern bool bifang_rest_drop_schema(BifangRest *r, const char *ns);
 
 /*
- * Gives a lake table that no foreign table manages an automatic one (ddl/tables/automatic.h), and
- * returns it or InvalidOid.
+ * Gives a lake table without a writer an automatic one (ddl/tables/automatic.h) of the same owner,
+ * and returns it or InvalidOid.
  */
 extern Oid bifang_rest_create_relation(BifangRest *r, const BifangLakeTable *row);
 /* Renames a foreign table, but not its lake table. Returns true if it has the name afterwards. */
 extern bool bifang_rest_rename_relation(BifangRest *r, Oid relid, BifangName to);
 /*
- * Drops a managed table, unless a view or another object uses it. A table with check_commits stays
- * too, because a drop and create would otherwise pass its constraints by.
+ * True if a managed table may show its readers less than an automatic table of the lake table `t`
+ * would. `t` is NULL if its metadata is damaged.
  */
-extern void bifang_rest_drop_relation(BifangRest *r, Oid relid);
+extern bool bifang_rest_shows_less(Oid relid, const BfIceTable *t);
+/*
+ * Drops a managed table, unless a view or another object uses it. A table that shows less or has
+ * check_commits stays too, because a drop and create would otherwise pass these by.
+ */
+extern void bifang_rest_drop_relation(BifangRest *r, Oid relid, const BfIceTable *t);
 
 /*
  * Makes PostgreSQL enforce these columns as the key of a foreign table. If `columns` is NULL or

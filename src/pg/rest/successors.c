@@ -6,22 +6,27 @@
 #include "catalog/pg_inherits.h"
 #include "miscadmin.h"
 #include "storage/lmgr.h"
+#include "utils/acl.h"
 #include "utils/json.h"
 #include "utils/lsyscache.h"
 
 #include "pg/catalog/key/key.h"
+#include "pg/catalog/tables/bound.h"
 #include "pg/catalog/work/warnings.h"
 #include "pg/convert/typemap.h"
 #include "pg/ddl/columns/follow.h"
 #include "pg/ddl/tables/key_name.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/ddl/tables/automatic.h"
+#include "pg/ddl/tables/grants.h"
 #include "pg/ddl/tables/lifecycle.h"
 #include "pg/ddl/tables/names.h"
+#include "pg/ddl/tables/writers.h"
 #include "pg/rest/sql_objects.h"
 #include "pg/server/encoding.h"
 #include "pg/server/lists.h"
 #include "pg/server/sql.h"
+#include "pg/server/version.h"
 
 /* A row of bifang.former_name: a foreign table as it was when its lake table lost a name. */
 typedef struct Former
@@ -34,6 +39,7 @@ typedef struct Former
 	const char *grants;		  /* NULL unless the current role made the row */
 	const char *key;		  /* the result of declared_key() */
 	const char *declarations; /* as from bifang_declarations_of() */
+	bool is_own;			  /* the current role made the row */
 } Former;
 
 /* Returns a text that is equal for schemas whose columns have the same ids, names and types. */
@@ -103,7 +109,8 @@ insert_former(const BifangLakeTable *row, const Former *f)
 static const char take_sql[] =
 	"DELETE FROM bifang.former_name WHERE catalog_name = $1 AND namespace = $2 AND table_name = $3 "
 	"RETURNING foreign_table, sql_schema, sql_name, next_namespace, next_name, fields, "
-	"dependents, CASE WHEN role = $4::oid THEN grants END, primary_key, declarations";
+	"dependents, CASE WHEN role = $4::oid THEN grants END, primary_key, declarations, "
+	"role = $4::oid";
 
 static List *
 take_formers(const BifangRest *r, BifangName name)
@@ -123,7 +130,8 @@ take_formers(const BifangRest *r, BifangName name)
 					  .dependents = bifang_spi_text(&rows, i, 7),
 					  .grants = bifang_spi_text(&rows, i, 8),
 					  .key = bifang_spi_text(&rows, i, 9),
-					  .declarations = bifang_spi_text(&rows, i, 10)};
+					  .declarations = bifang_spi_text(&rows, i, 10),
+					  .is_own = DatumGetBool(bifang_spi_value(&rows, i, 11))};
 		formers = lappend(formers, f);
 	}
 	return formers;
@@ -172,20 +180,79 @@ bifang_rest_leave_name(BifangRest *r, const BifangRestTable *t, BifangName to)
 		const bool fits = schema != NULL && (!bifang_is_automatic(relid) ||
 											 bifang_hidden_column(relid, schema) == NULL);
 		const bool is_backup = bifang_name_equal(to, name) && former_of(replaced, relid) != NULL;
-		const Former f = {
-			.relid = relid,
-			.sql_name = bifang_name_of_relation(relid),
-			.bound_to = to,
-			.fields = fits ? fields_text(schema->fields, schema->n_fields) : "",
-			.dependents = bifang_dependents_of(relid),
-			.grants = !is_backup && bifang_owns_lake_table(relid) ? bifang_grants_of(relid) : NULL,
-			.key = is_backup ? NULL : declared_key(relid, t->table.ice),
-			.declarations = bifang_declarations_of(relid)};
+		const bool passes_grants = !is_backup && relid == t->writer &&
+								   bifang_owns_lake_table(relid) &&
+								   !bifang_rest_shows_less(relid, t->table.ice);
+		const Former f = {.relid = relid,
+						  .sql_name = bifang_name_of_relation(relid),
+						  .bound_to = to,
+						  .fields = fits ? fields_text(schema->fields, schema->n_fields) : "",
+						  .dependents = bifang_dependents_of(relid),
+						  .grants = passes_grants ? bifang_grants_of(relid) : NULL,
+						  .key = is_backup ? NULL : declared_key(relid, t->table.ice),
+						  .declarations = bifang_declarations_of(relid)};
 
 		insert_former(&t->table.row, &f);
 		if (fits)
 			bifang_follow_keep_subset(relid, schema);
 	}
+}
+
+/* Waiting for a name --------------------------------------------------------------------------- */
+
+/* False for a second name. */
+static bool
+would_write(Oid relid)
+{
+	BifangOptions o;
+
+	return bifang_binding_options(relid, &o) && bifang_options_show_present(&o) &&
+		   (o.managed || !o.read_only);
+}
+
+/*
+ * May the role put its lake table below this foreign table? Another role's second name has been
+ * reading the role's tables if `has_left` says that the role has just taken one from that name.
+ */
+static bool
+may_supply(const BifangRest *r, Oid relid, bool has_left)
+{
+	return r->owns_catalog || bifang_owns_relation(relid, GetUserId()) ||
+		   (has_left && !would_write(relid));
+}
+
+static List *
+tables_waiting_for(const BifangRest *r, BifangName name)
+{
+	return bifang_tables_naming(
+		&(BifangLakeTable){.catalog = r->catalog.name, .ns = name.ns, .name = name.name});
+}
+
+/* Has rows if the role $4 has taken the last lake table from the name $2.$3 of the catalog $1. */
+static const char has_left_sql[] = "SELECT 1 FROM bifang.former_name WHERE catalog_name = $1 AND "
+								   "namespace = $2 AND table_name = $3 "
+								   "AND role = $4::oid";
+
+/* Any role can put any name into a table's options. So a table outside the namespace's schema
+ * counts only if it could read the role's lake table. */
+void
+bifang_rest_check_unclaimed(BifangRest *r, BifangName name)
+{
+	const List *waiting = tables_waiting_for(r, name);
+	const bool has_left =
+		waiting != NIL && bifang_rest_sql(has_left_sql, r->catalog.name, name.ns, name.name,
+										  psprintf("%u", GetUserId()), NULL)
+								  .n > 0;
+
+	bifang_foreach_oid (relid, waiting)
+		if (!may_supply(r, relid, has_left) &&
+			(get_rel_namespace(relid) == bifang_rest_schema_of(name.ns) ||
+			 has_privs_of_role(bifang_relation_owner(relid), GetUserId())))
+			bifang_rest_refuse(r, BF_SERVE_FORBIDDEN,
+							   "Role %s may not use the name %s.%s. It must own foreign table %s, "
+							   "which stands for that name.",
+							   GetUserNameFromId(GetUserId(), false), name.ns, name.name,
+							   bifang_qualified_name(relid));
 }
 
 /* Showing the successor ------------------------------------------------------------------------ */
@@ -250,13 +317,15 @@ show_successor(BifangRest *r, const BifangTable *successor, Oid relid, const For
 static bool
 may_rebind(BifangRest *r, const Former *f)
 {
-	BifangLakeTable old = {
-		.catalog = r->catalog.name, .ns = f->bound_to.ns, .name = f->bound_to.name};
+	BifangLakeTable old;
 
+	if (!list_member_oid(tables_waiting_for(r, f->bound_to), f->relid))
+		return false;
+	if (!bifang_rest_find(r, f->bound_to, &old))
+		return may_supply(r, f->relid, f->is_own);
 	return list_member_oid(bifang_bound_tables(&old), f->relid) &&
-		   (!bifang_rest_find(r, f->bound_to, &old) ||
-			(bifang_rest_is_visible(r, &old) &&
-			 bifang_rest_open_row(r, f->bound_to)->right == BIFANG_REST_DROP));
+		   bifang_rest_is_visible(r, &old) &&
+		   bifang_rest_open_row(r, f->bound_to)->right == BIFANG_REST_DROP;
 }
 
 /* Has rows if all OIDs of the array $1 are in the array $2. */
@@ -312,7 +381,8 @@ means_old_name(const Former *f, bool is_swap)
 					   !bifang_automatic_is_unused(f->relid));
 }
 
-/* The renamed lake table gets a new foreign table in the place of its managed one. */
+/* The renamed lake table gets a new foreign table in the place of its managed one. That shows all
+ * columns and has no option, so only its owner may use it. */
 static void
 return_to_name(BifangRest *r, const Former *f, BifangName name)
 {
@@ -322,40 +392,70 @@ return_to_name(BifangRest *r, const Former *f, BifangName name)
 	LockRelationOid(f->relid, AccessExclusiveLock);
 	if (!may_rebind(r, f) || !bifang_rest_rename_relation(r, f->relid, f->sql_name))
 		return;
+	bifang_writers_release(f->relid, false);
 	bifang_bind_options(f->relid, name.ns, name.name);
 	if (!bifang_owns_lake_table(f->relid) || !bifang_rest_find(r, f->bound_to, &old))
 		return;
 	substitute = bifang_rest_create_relation(r, &old);
 	if (OidIsValid(substitute))
-		bifang_grants_give(substitute, bifang_grants_of(f->relid));
+		bifang_grants_replace(substitute, BIFANG_NO_GRANTS);
 }
 
 /* Taking the name ------------------------------------------------------------------------------ */
 
+/* Returns the waiting foreign table that is to write the lake table of this name, or InvalidOid. */
 static Oid
-managed_among(const List *relids)
+choose_heir(const BifangRest *r, const BifangLakeTable *row, const List *brought)
 {
-	bifang_foreach_oid (relid, relids)
-		if (bifang_owns_lake_table(relid))
-			return relid;
-	return InvalidOid;
+	List *candidates = NIL;
+
+	bifang_foreach_oid (relid, list_difference_oid(bifang_tables_naming(row), brought))
+		if (would_write(relid) && may_supply(r, relid, false) &&
+			(bifang_owns_relation(relid, GetUserId()) ||
+			 get_rel_namespace(relid) == bifang_rest_schema_of(row->ns)))
+			candidates = lappend_oid(candidates, relid);
+	return bifang_likely_writer(row, candidates);
+}
+
+/* The renamed lake table's own writer, which may be InvalidOid, gives way to the heir. */
+static void
+hand_over(const BifangLakeTable *row, Oid writer, Oid heir)
+{
+	if (bifang_automatic_is_unused(writer))
+		bifang_automatic_discard(writer);
+	else if (OidIsValid(writer))
+	{
+		LockRelationOid(writer, AccessExclusiveLock);
+		bifang_set_table_option(writer, "automatic", NULL);
+		bifang_set_table_option(writer, "managed", NULL);
+		bifang_set_table_option(writer, "read_only", "true");
+	}
+	bifang_ownership_lock(row);
+	bifang_writer_set(row, heir);
+	CommandCounterIncrement();
 }
 
 /*
- * Returns the renamed lake table's managed table if that gets the new name, or else InvalidOid. An
- * automatic table gives way to the tables that have waited for the name.
+ * Settles which foreign table writes the lake table that has got a name. Returns the renamed lake
+ * table's managed table if that gets the name too, or else InvalidOid. An automatic table gives
+ * way to the tables that have waited for the name.
  */
 static Oid
-rename_managed(BifangRest *r, Oid relid, BifangName name, const List *waiting)
+settle_writer(BifangRest *r, BifangName name, const BifangRestTable *renamed)
 {
-	const bool has_rival = OidIsValid(managed_among(waiting));
+	const Oid writer = renamed != NULL ? renamed->writer : InvalidOid;
+	const BifangRestTable *t = bifang_rest_open_row(r, name);
+	const Oid heir = choose_heir(r, &t->table.row, renamed != NULL ? renamed->foreign_tables : NIL);
 
-	if (!has_rival && bifang_rest_rename_relation(r, relid, name))
-		return relid;
-	if (waiting != NIL && bifang_automatic_is_unused(relid))
-		bifang_automatic_discard(relid);
-	else if (has_rival)
-		bifang_stop_managing(relid);
+	if (OidIsValid(heir))
+		hand_over(&t->table.row, writer, heir);
+	else if (OidIsValid(writer) && bifang_owns_lake_table(writer) &&
+			 bifang_rest_rename_relation(r, writer, name))
+		return writer;
+	else if (renamed != NULL &&
+			 list_difference_oid(t->foreign_tables, renamed->foreign_tables) != NIL &&
+			 bifang_automatic_is_unused(writer))
+		bifang_automatic_discard(writer);
 	return InvalidOid;
 }
 
@@ -366,8 +466,8 @@ inherit(BifangRest *r, const BifangTable *successor, Oid relid, const Former *f)
 {
 	const bool is_dropped = get_rel_name(f->relid) == NULL;
 
-	if (f->grants != NULL && f->relid != relid)
-		bifang_grants_give(relid, is_dropped ? f->grants : bifang_grants_of(f->relid));
+	if (f->grants != NULL && f->relid != relid && bifang_owns_relation(relid, GetUserId()))
+		bifang_grants_replace(relid, is_dropped ? f->grants : bifang_grants_of(f->relid));
 	if (f->key == NULL || !is_dropped || !bifang_is_automatic(relid) ||
 		bifang_table_option(relid, "primary_key") != NULL)
 		return;
@@ -403,10 +503,10 @@ void
 bifang_rest_take_name(BifangRest *r, BifangName name, const BifangRestTable *renamed)
 {
 	const List *brought = renamed != NULL ? renamed->foreign_tables : NIL;
-	Oid managed = managed_among(brought);
 	List *formers = NIL;
 	const List *waiting;
 	const BifangRestTable *t;
+	Oid managed;
 
 	bifang_foreach (Former, f, take_formers(r, name))
 		if (!bifang_name_equal(f->bound_to, name) && has_moved_on(f))
@@ -417,10 +517,9 @@ bifang_rest_take_name(BifangRest *r, BifangName name, const BifangRestTable *ren
 		if (!bifang_name_equal(f->bound_to, name) && may_rebind(r, f) &&
 			means_old_name(f, renamed != NULL))
 			return_to_name(r, f, name);
+	managed = settle_writer(r, name, renamed);
 	t = bifang_rest_open(r, name);
 	waiting = list_difference_oid(t->foreign_tables, brought);
-	if (OidIsValid(managed))
-		managed = rename_managed(r, managed, name, waiting);
 	bifang_foreach_oid (relid, waiting)
 		show_successor(r, &t->table, relid, former_of(formers, relid));
 	bifang_rest_check_all_rows(r, &t->table, waiting);

@@ -27,6 +27,12 @@
 extern void bifang_rest_leave_name(BifangRest *r, const BifangRestTable *t, BifangName to);
 
 /*
+ * Refuses the request if a foreign table of another role waits for a lake table of this name. The
+ * role would put its rows below that table's readers, or keep them from their own.
+ */
+extern void bifang_rest_check_unclaimed(BifangRest *r, BifangName name);
+
+/*
  * Completes the SQL side for a lake table that has just got its name: foreign tables that wait for
  * the name show it, and its managed table is renamed or created. `renamed` is the table as it was
  * before a rename, or NULL for a new table.

@@ -51,6 +51,7 @@ bifang_rest_check_new_name(BifangRest *r, BifangName name)
 	bifang_rest_enter_namespace(r, name.ns);
 	refuse_existing(r, name);
 	bifang_rest_refuse_view_name(r, NULL, name);
+	bifang_rest_check_unclaimed(r, name);
 }
 
 /* Has rows if a table, a dropped table or a ledger has the uuid $1. */
@@ -113,15 +114,21 @@ bifang_rest_create_table(BifangRest *r)
 	const BifangOptions o = bifang_rest_options(r, name);
 	const bool is_staged = json_is_true(json_object_get(r->body, "stage-create"));
 	const char *location = bf_ice_json_text(r->body, "location");
+	const bool is_chosen = location != NULL && location[0] != '\0';
 	BifangRestDirectory directory;
 	BfError err = {0};
 	BfIceMetadata *m;
 
 	bifang_rest_check_new_name(r, name);
-	if (location == NULL || location[0] == '\0')
+	if (!is_chosen)
 		location = bifang_rest_location(bifang_new_table_directory(&o, is_staged));
 	location = bifang_rest_free_location(r, name, location);
 	directory = bifang_rest_check_directory(r, location, 0, NULL);
+	if (is_staged && is_chosen && bifang_rest_keys_could_reach_others(r, directory.path))
+	{
+		location = bifang_rest_location(bifang_new_table_directory(&o, true));
+		directory = bifang_rest_check_directory(r, location, 0, NULL);
+	}
 	bifang_rest_check(r, bf_ice_serve_create(r->arena, r->body, location, &m, &err), &err);
 	bifang_rest_check_properties(r, NULL, m);
 	if (directory.is_new)
@@ -257,11 +264,11 @@ bifang_rest_rename_table(BifangRest *r)
 	const BifangName to = bifang_rest_identifier(r, json_object_get(r->body, "destination"));
 	BifangRestTable *t = open_to_remove(r, from, "rename", AccessExclusiveLock);
 
-	if (strcmp(from.ns, to.ns) != 0)
-		bifang_rest_require_usage(r, "move a table to another namespace");
+	bifang_rest_require_usage(r, "rename a table");
 	bifang_rest_enter_namespace(r, to.ns);
 	refuse_existing(r, to);
 	bifang_rest_refuse_view_name(r, &from, to);
+	bifang_rest_check_unclaimed(r, to);
 	bifang_rest_leave_name(r, t, to);
 	bifang_rename_lake_table(&t->table.options, &t->table.row, to);
 	bifang_rest_take_name(r, to, t);
@@ -283,7 +290,7 @@ bifang_rest_drop_table(BifangRest *r)
 		drop_lake_table(r, &t->table, purge);
 	if (OidIsValid(managed) && bifang_relation_named(name) == managed &&
 		bifang_rest_may_create_in(name.ns))
-		bifang_rest_drop_relation(r, managed);
+		bifang_rest_drop_relation(r, managed, t->table.ice);
 	if (bifang_rest_find(r, name, &row))
 		drop_lake_table(r, &t->table, purge);
 	if (bifang_automatic_is_unused(managed))

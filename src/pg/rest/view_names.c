@@ -3,8 +3,8 @@
  */
 #include "pg/rest/view_names.h"
 
-#include "pg/catalog/tables/engine_views.h"
-#include "pg/rest/internal.h"
+#include "pg/catalog/tables/creators.h"
+#include "pg/rest/sql_objects.h"
 #include "pg/server/lists.h"
 
 typedef struct TableSearch
@@ -14,44 +14,74 @@ typedef struct TableSearch
 } TableSearch;
 
 static bool
-seek_visible_table(void *arg, const BifangLakeTable *row)
+seek_granted_table(void *arg, const BifangLakeTable *row)
 {
 	TableSearch *s = arg;
 
 	s->found = strcmp(row->catalog, s->request->catalog.name) == 0 &&
-			   bifang_rest_is_visible(s->request, row);
+			   bifang_rest_is_granted(s->request, row);
 	return !s->found;
 }
 
-bool
-bifang_rest_may_read_views(const BifangRest *r)
+/* A role's own tables do not count, because every role with USAGE on the server can make one. */
+static bool
+is_reader(const BifangRest *r)
 {
-	TableSearch s = {r, r->has_usage || r->owns_catalog};
+	TableSearch s = {r};
 
-	if (!s.found)
-		bifang_catalog_visit_tables(seek_visible_table, &s);
+	bifang_catalog_visit_tables(seek_granted_table, &s);
 	return s.found;
 }
 
-List *
-bifang_rest_visible_views(const BifangRest *r)
+bool
+bifang_rest_may_use_views_in(const BifangRest *r, const char *ns)
 {
-	List *views = bifang_engine_views(r->catalog.name);
+	return r->owns_catalog || !OidIsValid(bifang_rest_schema_of(ns)) ||
+		   bifang_rest_has_schema_privilege(ns, "USAGE, CREATE");
+}
 
-	return views != NIL && bifang_rest_may_read_views(r) ? views : NIL;
+bool
+bifang_rest_owns_view(const BifangRest *r, const BifangEngineView *view)
+{
+	return r->owns_catalog || (r->has_usage && bifang_is_creator(view->owner));
+}
+
+bool
+bifang_rest_may_read_view(const BifangRest *r, const BifangEngineView *view)
+{
+	return bifang_rest_owns_view(r, view) ||
+		   (bifang_rest_may_use_views_in(r, view->ns) && is_reader(r));
+}
+
+static bool
+is_within(const char *name, const char *ns)
+{
+	const size_t n = ns != NULL ? strlen(ns) : 0;
+
+	return ns == NULL || (strncmp(name, ns, n) == 0 && (name[n] == '\0' || name[n] == '.'));
 }
 
 List *
-bifang_rest_view_namespaces(const BifangRest *r, const char *ns)
+bifang_rest_visible_views(const BifangRest *r, const char *ns)
 {
-	const size_t n = ns != NULL ? strlen(ns) : 0;
-	List *names = NIL;
+	const List *views = bifang_engine_views(r->catalog.name);
+	const bool reads = views != NIL && !r->owns_catalog && is_reader(r);
+	List *visible = NIL;
 
-	bifang_foreach (BifangEngineView, view, bifang_rest_visible_views(r))
-		if (ns == NULL ||
-			(strncmp(view->ns, ns, n) == 0 && (view->ns[n] == '\0' || view->ns[n] == '.')))
-			names = lappend(names, unconstify(char *, view->ns));
-	return names;
+	bifang_foreach (BifangEngineView, view, views)
+		if (is_within(view->ns, ns) && (bifang_rest_owns_view(r, view) ||
+										(reads && bifang_rest_may_use_views_in(r, view->ns))))
+			visible = lappend(visible, view);
+	return visible;
+}
+
+bool
+bifang_rest_has_views(const BifangRest *r, const char *ns)
+{
+	bifang_foreach (const BifangEngineView, view, bifang_engine_views(r->catalog.name))
+		if (is_within(view->ns, ns))
+			return true;
+	return false;
 }
 
 void

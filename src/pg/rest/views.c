@@ -8,9 +8,10 @@
 
 #include "iceberg/serve/view.h"
 #include "pg/catalog/store/access.h"
-#include "pg/catalog/tables/engine_views.h"
+#include "pg/catalog/tables/creators.h"
 #include "pg/ddl/tables/lifecycle.h"
 #include "pg/rest/internal.h"
+#include "pg/rest/successors.h"
 #include "pg/rest/view_names.h"
 #include "pg/server/encoding.h"
 #include "pg/server/files.h"
@@ -43,9 +44,10 @@ open_to_read(BifangRest *r, BifangName name)
 
 	if (!bifang_engine_view_find(r->catalog.name, name.ns, name.name, &view) || has_table(r, name))
 		refuse_missing(r, name);
-	if (!bifang_rest_may_read_views(r))
+	if (!bifang_rest_may_read_view(r, &view))
 		bifang_rest_refuse(r, BF_SERVE_FORBIDDEN,
-						   "Role %s may not read view %s.%s. It needs SELECT on a lake table.",
+						   "Role %s may not read view %s.%s. It needs USAGE on the schema, and "
+						   "SELECT on a lake table of another role.",
 						   GetUserNameFromId(GetUserId(), false), name.ns, name.name);
 	return view;
 }
@@ -54,13 +56,10 @@ static BifangEngineView
 find_own(BifangRest *r, BifangName name, const char *action)
 {
 	BifangEngineView view;
-	Oid owner;
 
 	if (!bifang_engine_view_find(r->catalog.name, name.ns, name.name, &view))
 		refuse_missing(r, name);
-	owner = get_role_oid(view.owner, true);
-	if (!r->owns_catalog &&
-		!(r->has_usage && OidIsValid(owner) && has_privs_of_role(GetUserId(), owner)))
+	if (!bifang_rest_owns_view(r, &view))
 		bifang_rest_refuse(r, BF_SERVE_FORBIDDEN,
 						   "Role %s may not %s view %s.%s. It must own the server, or be the "
 						   "creator and have USAGE on the server.",
@@ -83,13 +82,21 @@ open_to_change(BifangRest *r, BifangName name, const char *action)
 static void
 claim_name(BifangRest *r, const BifangName *from, BifangName name)
 {
+	bifang_rest_require_usage(r, "name a view");
 	bifang_rest_enter_namespace(r, name.ns);
+	/* The schema's users would run the view's SQL in their engines. */
+	if (!bifang_rest_may_use_views_in(r, name.ns))
+		bifang_rest_refuse(
+			r, BF_SERVE_FORBIDDEN,
+			"Role %s may not put a view into namespace %s. It needs USAGE on the schema.",
+			GetUserNameFromId(GetUserId(), false), name.ns);
 	if (bifang_rest_lock_name(r, name))
 		bifang_rest_refuse_taken(r, "Table", from, name);
 	if (from != NULL)
 		bifang_rest_refuse_view_name(r, from, name);
 	else if (bifang_engine_view_find(r->catalog.name, name.ns, name.name, NULL))
 		bifang_rest_refuse(r, BF_SERVE_EXISTS, "View already exists: %s.%s", name.ns, name.name);
+	bifang_rest_check_unclaimed(r, name);
 }
 
 /* Metadata ------------------------------------------------------------------------------------- */
@@ -134,10 +141,9 @@ new_view(BifangRest *r)
 {
 	const BifangName name = bifang_rest_path_table(r);
 
-	bifang_rest_require_usage(r, "create a view");
 	claim_name(r, NULL, name);
 	return (BifangEngineView){bifang_catalog_claim(&r->server), name.ns, name.name,
-							  GetUserNameFromId(GetUserId(), false)};
+							  bifang_creator_text(GetUserId())};
 }
 
 /* Operations ----------------------------------------------------------------------------------- */
@@ -148,7 +154,7 @@ bifang_rest_list_views(BifangRest *r)
 	const char *ns = bifang_rest_path_namespace(r);
 	List *names = NIL;
 
-	bifang_foreach (BifangEngineView, view, bifang_rest_visible_views(r))
+	bifang_foreach (BifangEngineView, view, bifang_rest_visible_views(r, ns))
 		if (strcmp(view->ns, ns) == 0 && !has_table(r, (BifangName){ns, view->name}))
 			names = lappend(names, unconstify(char *, view->name));
 	bifang_rest_put_identifiers(r, ns, names);

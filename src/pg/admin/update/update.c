@@ -21,6 +21,7 @@
 #include "pg/admin/update/old_options.h"
 #include "pg/admin/update/old_ownership.h"
 #include "pg/admin/update/old_rows.h"
+#include "pg/catalog/tables/creators.h"
 #include "pg/catalog/work/work.h"
 #include "pg/ddl/tables/fixed_time.h"
 #include "pg/ddl/tables/names.h"
@@ -107,6 +108,7 @@ migrate(void)
 	/* A table that cannot be read says so at its next flush. */
 	bifang_foreach_oid (relid, of_0_2)
 		(void) bifang_attempt(allow_pending_deletes, &relid);
+	bifang_creators_pin();
 	(void) bifang_old_markers_replace();
 	/* A standby inherits only a lease that it knows, and the worker would begin it later. */
 	if (bifang_maintenance_runs())

@@ -16,7 +16,7 @@ typedef struct BifangEngineView
 	const char *catalog;
 	const char *ns;
 	const char *name;
-	const char *owner;	   /* the name of the role that created the view */
+	const char *owner;	   /* as creators.h stores it */
 	const char *metadata;  /* JSON in UTF-8 */
 	ItemPointerData place; /* the row's TID; invalid for a new view */
 } BifangEngineView;

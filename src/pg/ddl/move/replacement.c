@@ -6,22 +6,17 @@
 #include "pg/ddl/move/replacement.h"
 
 #include "access/relation.h"
-#include "access/table.h"
 #include "access/xact.h"
-#include "catalog/dependency.h"
-#include "catalog/indexing.h"
 #include "commands/comment.h"
 #include "commands/defrem.h"
 #include "commands/tablespace.h"
 #include "foreign/foreign.h"
-#include "utils/acl.h"
 #include "utils/builtins.h"
 #include "utils/fmgrprotos.h"
 #include "utils/json.h"
 #include "utils/lsyscache.h"
 #include "utils/rel.h"
 #include "utils/snapmgr.h"
-#include "utils/syscache.h"
 
 #include "pg/catalog/option/options.h"
 #include "pg/catalog/tables/walls.h"
@@ -29,6 +24,7 @@
 #include "pg/ddl/columns/constraints.h"
 #include "pg/ddl/tables/comments.h"
 #include "pg/ddl/tables/copy.h"
+#include "pg/ddl/tables/grants.h"
 #include "pg/ddl/tables/key_name.h"
 #include "pg/ddl/tables/lifecycle.h"
 #include "pg/server/lists.h"
@@ -374,51 +370,11 @@ bifang_replacement_build_indexes(const BifangReplacement *t)
 
 /* ---- taking the place ---- */
 
-/* A table, or with `attnum` its column. */
-typedef struct Object
-{
-	Oid relid;
-	AttrNumber attnum;
-} Object;
-
-static HeapTuple
-row_of(Object object)
-{
-	return object.attnum == 0 ? SearchSysCacheCopy1(RELOID, ObjectIdGetDatum(object.relid))
-							  : SearchSysCacheCopyAttNum(object.relid, object.attnum);
-}
-
-/* GRANT would forget the grantors, and leave the replacement's default privileges. */
 static void
-copy_privileges(Object from, Object to)
+copy_comment(const BifangReplacement *t, AttrNumber from, AttrNumber to)
 {
-	Relation rel =
-		table_open(to.attnum == 0 ? RelationRelationId : AttributeRelationId, RowExclusiveLock);
-	TupleDesc desc = RelationGetDescr(rel);
-	int at = to.attnum == 0 ? Anum_pg_class_relacl : Anum_pg_attribute_attacl;
-	HeapTuple row = row_of(to);
-	bool had_none;
-	bool has_none;
-	Datum had = heap_getattr(row, at, desc, &had_none);
-	Datum has = heap_getattr(row_of(from), at, desc, &has_none);
-	Oid *old_roles;
-	Oid *new_roles;
-	const int n_old = aclmembers(had_none ? NULL : DatumGetAclP(had), &old_roles);
-	const int n_new = aclmembers(has_none ? NULL : DatumGetAclP(has), &new_roles);
-
-	row = heap_modify_tuple_by_cols(row, desc, 1, &at, &has, &has_none);
-	CatalogTupleUpdate(rel, &row->t_self, row);
-	updateAclDependencies(RelationRelationId, to.relid, to.attnum, bifang_relation_owner(to.relid),
-						  n_old, old_roles, n_new, new_roles);
-	table_close(rel, RowExclusiveLock);
-}
-
-static void
-copy_object(Object from, Object to)
-{
-	copy_privileges(from, to);
-	CreateComments(to.relid, RelationRelationId, to.attnum,
-				   GetComment(from.relid, RelationRelationId, from.attnum));
+	CreateComments(t->relid, RelationRelationId, to,
+				   GetComment(t->partition, RelationRelationId, from));
 	CommandCounterIncrement();
 }
 
@@ -429,14 +385,14 @@ copy_privileges_and_comments(const BifangReplacement *t)
 	TupleDesc desc = CreateTupleDescCopy(RelationGetDescr(rel));
 
 	relation_close(rel, NoLock);
-	copy_object((Object){t->partition}, (Object){t->relid});
+	bifang_grants_replace(t->relid, bifang_grants_of(t->partition));
+	copy_comment(t, 0, 0);
 	for (int i = 0; i < desc->natts; i++)
 	{
 		const FormData_pg_attribute *att = TupleDescAttr(desc, i);
 
 		if (!att->attisdropped)
-			copy_object((Object){t->partition, att->attnum},
-						(Object){t->relid, get_attnum(t->relid, NameStr(att->attname))});
+			copy_comment(t, att->attnum, get_attnum(t->relid, NameStr(att->attname)));
 	}
 }
 

@@ -8,20 +8,19 @@
 #include "catalog/namespace.h"
 #include "catalog/pg_class.h"
 #include "foreign/foreign.h"
-#include "miscadmin.h"
 #include "storage/lmgr.h"
-#include "utils/acl.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 
 #include "pg/catalog/tables/subsets.h"
 #include "pg/ddl/options/table_options.h"
+#include "pg/ddl/tables/grants.h"
 #include "pg/ddl/tables/lifecycle.h"
 #include "pg/ddl/tables/names.h"
+#include "pg/ddl/tables/writers.h"
 #include "pg/server/lists.h"
 #include "pg/server/spi.h"
 #include "pg/server/sql.h"
-#include "pg/server/version.h"
 
 bool
 bifang_is_automatic(Oid relid)
@@ -39,14 +38,6 @@ bifang_relation_named(BifangName name)
 	if (strlen(name.ns) >= NAMEDATALEN || strlen(name.name) >= NAMEDATALEN)
 		return InvalidOid;
 	return get_relname_relid(name.name, get_namespace_oid(name.ns, true));
-}
-
-void
-bifang_stop_managing(Oid relid)
-{
-	LockRelationOid(relid, AccessExclusiveLock);
-	bifang_set_table_option(relid, "automatic", NULL);
-	bifang_set_table_option(relid, "managed", NULL);
 }
 
 /* Returns the first value of a query about the table with the OID $1, or NULL. */
@@ -111,52 +102,10 @@ void
 bifang_automatic_discard(Oid relid)
 {
 	bifang_subset_forget(relid);
+	bifang_writers_release(relid, false);
 	performDeletion(&(ObjectAddress){RelationRelationId, relid, 0}, DROP_RESTRICT,
 					PERFORM_DELETION_INTERNAL);
 	CommandCounterIncrement();
-}
-
-/* Privileges ----------------------------------------------------------------------------------- */
-
-/* TRIGGER is left out, because it would let a role run code as the other table's owner. */
-static const char grants_sql[] =
-	"SELECT coalesce(json_agg(a), '[]') FROM (SELECT NULL AS attname, e.* FROM pg_class c, "
-	"aclexplode(coalesce(relacl, acldefault('r', relowner))) e WHERE c.oid = $1::oid UNION ALL "
-	"SELECT attname, e.* FROM pg_attribute, aclexplode(attacl) e WHERE attrelid = $1::oid AND NOT "
-	"attisdropped) a "
-	"WHERE privilege_type IN ('SELECT', 'INSERT', 'UPDATE', 'DELETE', 'TRUNCATE')";
-
-const char *
-bifang_grants_of(Oid relid)
-{
-	return ask_about(relid, grants_sql);
-}
-
-/* The GRANT statements that give the privileges $2 on the table $1 to the roles that still exist,
- * and on the columns that it has. */
-static const char grant_statements_sql[] =
-	"SELECT format('GRANT %s ON %s TO %s%s', string_agg(concat(privilege_type, ' (' || "
-	"quote_ident(attname) || ')'), ', '), "
-	"$1, coalesce(quote_ident(rolname), 'PUBLIC'), CASE WHEN is_grantable THEN ' WITH GRANT "
-	"OPTION' END) "
-	"FROM json_to_recordset($2::json) a (attname name, grantee oid, privilege_type text, "
-	"is_grantable bool) "
-	"LEFT JOIN pg_roles r ON r.oid = grantee WHERE (grantee = 0 OR rolname <> current_user) AND "
-	"(attname IS NULL OR attname IN (SELECT attname FROM pg_attribute WHERE attrelid = "
-	"$1::regclass)) "
-	"GROUP BY rolname, is_grantable";
-
-void
-bifang_grants_give(Oid relid, const char *grants)
-{
-	const char *args[] = {bifang_qualified_name(relid), grants};
-	BifangSpiRows statements;
-
-	if (!bifang_owns_relation(relid, GetUserId()))
-		return;
-	statements = bifang_spi_internal(grant_statements_sql, lengthof(args), args);
-	for (uint64 i = 0; i < statements.n; i++)
-		(void) bifang_spi(bifang_spi_text(&statements, i, 1));
 }
 
 /* Renaming ------------------------------------------------------------------------------------- */

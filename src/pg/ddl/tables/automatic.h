@@ -17,8 +17,6 @@
 extern bool bifang_is_automatic(Oid relid);
 /* Returns the relation of exactly this name, or InvalidOid. */
 extern Oid bifang_relation_named(BifangName name);
-/* Turns a managed table into a mere name for its lake table. */
-extern void bifang_stop_managing(Oid relid);
 
 /*
  * Returns the OIDs of the views, functions and parent tables that use the table, as the text of an
@@ -36,12 +34,6 @@ extern const char *bifang_declarations_of(Oid relid);
 extern bool bifang_automatic_is_unused(Oid relid);
 /* Drops such a foreign table, and keeps its lake table. It checks no privilege. */
 extern void bifang_automatic_discard(Oid relid);
-
-/* Returns the privileges on a table's rows and columns, including the owner's, as a text that can
- * be stored. */
-extern const char *bifang_grants_of(Oid relid);
-/* Grants these privileges on another table, if the current user owns it. */
-extern void bifang_grants_give(Oid relid, const char *grants);
 
 /* Renames a foreign table by ALTER TABLE, as the current user. Its lake table keeps its name. */
 extern void bifang_rename_relation(Oid relid, BifangName to);

@@ -110,11 +110,11 @@ is(result($waiting) . ' ' . sql('TABLE d'), '200 1|1|', 'and waits for a writer'
 # Other foreign tables of the lake table.
 app(q{CREATE TABLE s (id int, secret text) USING bifang; CREATE FOREIGN TABLE whole () SERVER lake OPTIONS ("table" 's');
 	CREATE FOREIGN TABLE subset (id int) SERVER lake OPTIONS ("table" 's'); CREATE FOREIGN TABLE own_name (nr int OPTIONS (column_name 'id')) SERVER lake OPTIONS ("table" 's');
-	SET ROLE other; CREATE FOREIGN TABLE theirs () SERVER lake OPTIONS ("table" 's')});
+	RESET ROLE; GRANT app TO other; SET ROLE other; CREATE FOREIGN TABLE theirs () SERVER lake OPTIONS ("table" 's')});
 alter_as('root', 's', secret => undef, id => { name => 'i' });
 alter_as('root', 's', secret => {});
 is(join('; ', map { columns($_) } qw(s whole subset own_name theirs)), 'i integer, secret text; i integer, secret text; i integer; nr integer; i integer', 'no column leaks');
-is(alter_as('other', 's', w => {}) . ' ' . columns('s'), '200 i integer, secret text', 'a table that the role may not alter stays');
+is(alter('s', i => { name => 'j' }) . ' ' . columns('theirs'), '200 i integer', 'a table that the role may not alter stays');
 
 # A statement that repeats the engine's change gets PostgreSQL's answer.
 app(q{CREATE TABLE r (a int, b int, v text) USING bifang});
@@ -132,7 +132,7 @@ is(comments('c'), 'table|column|old', 'comments reach engines');
 is(scalar @{ metadata('c')->{schemas} }, 1, 'without a schema for each');
 app(q{COMMENT ON COLUMN c.b IS NULL; ALTER TABLE c ALTER a TYPE text; CREATE TABLE alike (LIKE c INCLUDING COMMENTS) USING bifang; COMMENT ON TABLE subset IS 'its own'});
 is(comments('c'), 'table|column|', 'a comment can be removed, and outlives a new type');
-is(comments('alike') . comments('s'), '|column||||', 'LIKE brings comments, and a second foreign table does not');
+is(comments('alike') . comments('s'), '|column|||', 'LIKE brings comments, and a second foreign table does not');
 result(begin_commit('app', 'c', schema_with('c', a => { doc => '' }, b => { doc => 'theirs' }), { action => 'set-properties', updates => { comment => 'engine' } }));
 is(columns('c') . ' ' . sql(q{SELECT obj_description('c'::regclass)}), 'a text, b integer theirs engine', "an engine's comments reach SQL");
 my $migration = $node->background_psql('postgres');

@@ -31,7 +31,7 @@ my ($url, $token, $warehouse) = ($rest->url, $rest->token('engine:secret'), Post
 $node->safe_psql('other', qq{CREATE EXTENSION bifang_fdw;
 	CREATE SERVER served FOREIGN DATA WRAPPER bifang_fdw OPTIONS (catalog 'rest', catalog_uri '$url', catalog_warehouse 'lake', warehouse '$warehouse');
 	CREATE USER MAPPING FOR CURRENT_USER SERVER served OPTIONS (catalog_token '$token');
-	CREATE FOREIGN TABLE keyed (id int NOT NULL, v int) SERVER served OPTIONS (namespace 'public');
+	CREATE FOREIGN TABLE keyed (id int NOT NULL, v int) SERVER served OPTIONS (namespace 'public', "table" 'keyed');
 	INSERT INTO keyed VALUES (1000, 1); DELETE FROM keyed WHERE id <= 40; SELECT FROM bifang.flush('keyed')});
 
 $clock->start_worker;

@@ -62,13 +62,23 @@ sub alter
 sub drop { return must(dropTable => { %{ at($_[0]) }, purgeRequested => $_[1] ? \1 : \0 }) }
 sub move { return must(renameTable => {}, { source => at($_[0], 'name'), destination => at($_[1], 'name') }) }
 
-# Writes a row in the lake table's own order of columns.
-sub fill
-{
-	my ($ns, $table) = split /[.]/x, $_[0];
+sub fill { return sql("INSERT INTO $_[0] VALUES ($_[1]); SELECT bifang.flush('$_[0]')") }
 
-	return sql(qq{CREATE FOREIGN TABLE filler () SERVER lake OPTIONS (namespace '$ns', "table" '$table'); INSERT INTO filler VALUES ($_[1]);
-		SELECT bifang.flush('filler'); DROP FOREIGN TABLE filler});
+# Commits a row as an engine does, in the lake table's own order of columns. Its file is that of a scratch table.
+my $n_scratch = 0;
+
+sub append
+{
+	my ($name, $row) = @_;
+	my $scratch = 'scratch.t' . ++$n_scratch;
+	my $target = must(loadTable => at($name))->{metadata};
+
+	must(createTable => at($scratch), { schema => $target->{schemas}[0] });
+	fill($scratch, $row);
+	my $snapshot = must(loadTable => at($scratch))->{metadata}{snapshots}[-1];
+	@{$snapshot}{qw(summary parent-snapshot-id)} = ({ operation => 'append' }, $target->{'current-snapshot-id'});
+	return must(updateTable => at($name), { requirements => [], updates => [ { action => 'add-snapshot', snapshot => $snapshot },
+		{ action => 'set-snapshot-ref', 'ref-name' => 'main', type => 'branch', 'snapshot-id' => $snapshot->{'snapshot-id'} } ] });
 }
 
 sub files_in
@@ -97,6 +107,7 @@ is(sql(q{SELECT nspowner::regrole FROM pg_namespace WHERE nspname LIKE 'm%'}), '
 is_deeply([ keys %{ must(loadNamespaceMetadata => { namespace => ['m'] })->{properties} } ], ['location'], 'without further properties');
 
 # Create, rename and drop
+must(createNamespace => {}, { namespace => ['scratch'] });
 my $made = create('m.a', 'id! v');
 is(sql('INSERT INTO m.a VALUES (1, 2); SET ROLE reader; TABLE m.a'), '1|2', 'a new table has default privileges');
 like(failure('INSERT INTO m.a VALUES (1, 3)'), qr/duplicate[ ]key/x, 'and its key');
@@ -157,7 +168,7 @@ is(sql(q{SET ROLE engine; DROP FOREIGN TABLE old.a; IMPORT FOREIGN SCHEMA old LI
 sql('CREATE VIEW on_a AS TABLE old.a');
 drop('old.a');
 create('old.a', 'v id');
-fill('old.a', '4, 3');
+append('old.a', '4, 3');
 is(sql('TABLE on_a; SET ROLE guest; TABLE old.a'), "3|4\n3|4", 'an imported table keeps its grants and views through a drop and create');
 create('old.e', 'id');
 is(sql('INSERT INTO old.e VALUES (5); DROP SCHEMA old CASCADE; CREATE SCHEMA old; IMPORT FOREIGN SCHEMA old FROM SERVER lake INTO old; TABLE old.e') . tables('old'),
@@ -170,7 +181,7 @@ sql(q{SET ROLE engine; CREATE FOREIGN TABLE m.k (id int, v int) SERVER lake OPTI
 	RESET ROLE; CREATE VIEW on_k AS SELECT v FROM m.k});
 drop('m.k');
 create('m.k', 'w v id');
-fill('m.k', '3, 2, 1');
+append('m.k', '3, 2, 1');
 is(sql('TABLE on_k; TABLE m.k'), "2\n1|2|3", 'a table below a view gets the new rows and columns');
 like(failure('INSERT INTO m.k VALUES (1)'), qr/duplicate[ ]key/x, 'and keeps its key');
 drop('m.k');
@@ -201,7 +212,7 @@ create('m.s', 'a b');
 sql('CREATE VIEW on_s AS TABLE m.s');
 drop('m.s');
 create('m.s', 'a c');
-fill('m.s', '1, 2');
+append('m.s', '1, 2');
 like(failure('TABLE on_s'), qr/column[ ]"b"/x, 'a view that needs a lost column fails');
 is(sql('SET ROLE reader; SELECT a, c FROM m.s'), '1|2', 'the other columns follow');
 like(sql(q{SELECT warnings FROM bifang.lag WHERE foreign_table = 'm.s'::regclass}), qr/cannot[ ]drop[ ]column[ ]b/x, 'with a warning');
@@ -209,7 +220,7 @@ drop('m.s');
 my $retyped = schema('a b c d');
 $retyped->{fields}[0]{type} = 'string';
 must(createTable => at('m.s'), { schema => $retyped });
-fill('m.s', q{'x', 2, 3, 4});
+append('m.s', q{'x', 2, 3, 4});
 is(sql('SET ROLE reader; SELECT d FROM m.s'), 4, 'so they do beside a column whose type the view keeps');
 sql('DROP VIEW on_s; CREATE VIEW on_s AS SELECT a FROM m.s');
 drop('m.s');
@@ -224,7 +235,7 @@ for my $run (1 .. 4)
 	sql("INSERT INTO m.tmp (id, v, c$run) VALUES (0, $run, $run)");
 	move('m.rev', 'm.backup') if $run > 1;
 	move('m.tmp', 'm.rev');
-	sql(q{GRANT SELECT ON m.rev TO guest; CREATE FOREIGN TABLE rev (id int, v int) SERVER lake OPTIONS (namespace 'm')}) if $run == 1;
+	sql(q{GRANT SELECT ON m.rev TO guest; CREATE FOREIGN TABLE rev (id int, v int) SERVER lake OPTIONS (namespace 'm', "table" 'rev')}) if $run == 1;
 	next if $run == 1;
 	sql('CREATE VIEW on_rev AS SELECT v FROM m.rev') if $run == 2;
 	is(sql("SELECT v + 1 FROM m.backup; TABLE on_rev; TABLE rev; SET ROLE guest; SELECT c$run FROM m.rev"), "$run\n$run\n0|$run\n$run", "all names show run $run");
@@ -238,7 +249,7 @@ is(sql('TABLE on_rev; TABLE rev'), "4\n0|4", 'another role does not get its tabl
 is(ask(updateTable => at('old.e'), { requirements => [], updates => [] })->{status}, 403, 'nor may it write');
 create('given.b', 'id');
 $role = 'admin';
-is(ask(updateTable => at('given.b'), { requirements => [], updates => [] })->{status}, 403, 'USAGE on the server does not write an automatic table');
+is(ask(updateTable => at('given.b'), { requirements => [], updates => [] })->{status}, 403, 'USAGE on the server does not write a table');
 $role = 'engine';
 move('m.archive', 'm.kept');
 sql('CREATE VIEW on_kept AS SELECT v FROM m.kept');

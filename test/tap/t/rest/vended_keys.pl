@@ -72,6 +72,12 @@ is(ask('outsider', 't1')->{status}, 403, 'a role without SELECT is refused');
 my $refused = ask('stranger', 't1');
 like("$refused->{status} $refused->{error}{message}", qr/\A403[ ].*STS[ ]refuses.*s3_role_arn/x, 'a role that STS refuses does not get the keys of another mapping');
 
+sql('GRANT USAGE ON FOREIGN SERVER s3 TO writer');
+my $staging = '{"name": "next", "location": "s3://lake/w/public/next", "stage-create": true, "schema": {"type": "struct", "fields": []}}';
+like(policy_of(decode_json(sql(qq{SET ROLE writer; SELECT convert_from(answer, 'UTF8')
+	FROM bifang.rest_request('s3', 'createTable', '{"namespace": ["public"], "delegation": "vended-credentials"}', '$staging')}))), qr{on[ ]next-[[:xdigit:]]{8}/}x,
+	"a staged table's keys do not reach the directory that another role's table would get");
+
 store_script('on 5 ^POST status 503');
 is(ask('reader', 't3')->{status}, 503, 'an outage of STS is an error that can be retried');
 store_script('clear', 'set lifetime -1');

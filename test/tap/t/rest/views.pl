@@ -1,4 +1,4 @@
-# The views of other engines: privileges, names, standbys, dumps, dropped servers, and an extension that cannot store them.
+# The views of other engines: privileges, names, standbys, dumps and dropped servers.
 use strict;
 use warnings;
 use IO::Compress::Gzip 'gzip';
@@ -16,7 +16,7 @@ my $node = new_lake('views', options => "warehouse '$dir/lake'", fsync => 'off',
 sub sql { my ($query, $database) = @_; return $node->safe_psql($database // 'postgres', $query); }
 
 sql(join q{}, map { "CREATE ROLE $_ LOGIN PASSWORD 'secret';" } qw(engine other reader stranger));
-sql('GRANT USAGE ON FOREIGN SERVER lake TO engine, other; GRANT SELECT ON t TO reader; CREATE DATABASE restored; CREATE DATABASE old');
+sql('GRANT USAGE ON FOREIGN SERVER lake TO engine, other; GRANT SELECT ON t TO reader; CREATE DATABASE restored; CREATE DATABASE bare');
 ask_for_passwords($node);
 my $rest = RestProgram->start($node);
 
@@ -100,6 +100,8 @@ $rest->stop;
 # Dropped servers
 my $drop = 'DROP SERVER lake CASCADE; SELECT count(*) FROM bifang.iceberg_view';
 is(sql("SELECT FROM bifang.create_table('lake', 'public', 'left', 'id int'); $drop"), 1, 'views stay with the tables that a server leaves behind');
-is(sql("SELECT FROM bifang.drop_table('lake', 'public', 't', purge => true); $drop", 'old'), 0, 'and go with a server that leaves none');
+sql(q{CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw;
+	SELECT bifang.rest_request('lake', 'createView', '{"namespace": ["public"]}', '} . encode_json(definition('v')) =~ s/[^ -~]//grx . q{')}, 'bare');
+is(sql("SELECT count(*) FROM bifang.iceberg_view; $drop", 'bare'), "1\n0", 'and go with a server that leaves none');
 $node->stop;
 done_testing();
