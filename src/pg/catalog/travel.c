@@ -3,6 +3,7 @@
  */
 #include "pg/catalog/travel.h"
 
+#include "fmgr.h"
 #include "miscadmin.h"
 #include "utils/acl.h"
 #include "utils/fmgroids.h"

@@ -29,6 +29,7 @@
 #include "pg/facade/size_calls.h"
 #include "pg/ingest/hooks.h"
 #include "pg/query/hooks.h"
+#include "pg/scan/read/past.h"
 #include "pg/server/dump_script.h"
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"

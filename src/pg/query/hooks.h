@@ -11,8 +11,6 @@
 #include "optimizer/planner.h"
 #include "utils/selfuncs.h"
 
-#include "pg/catalog/travel.h"
-
 /*
  * Register the invalidation of cached statistics, and the plan node for sorted scans. Both run
  * once, when the library is loaded.
@@ -95,15 +93,6 @@ extern RelOptInfo *bifang_search_joins(PlannerInfo *root, List *rels);
  */
 extern void bifang_prepare_order(PlannerInfo *root);
 extern void bifang_keep_order(PlannerInfo *root, RelOptInfo *rel);
-
-/*
- * Raises if the settings of time travel would give a started query no true state of its tables.
- * Called for every statement of the session.
- */
-extern void bifang_check_past(const QueryDesc *query);
-/* Return whether a query, or a utility statement, stores what it reads. */
-extern BifangRowUse bifang_row_use_of(const QueryDesc *query);
-extern BifangRowUse bifang_row_use_of_utility(const Node *stmt);
 
 /* True if a part of the plan might run vectorized. Called for every statement of the session. */
 extern bool bifang_vectors_may_gain(const PlannedStmt *stmt);

@@ -26,7 +26,8 @@
 static bool
 was_text(const BifangMirror *m, const BfSourceColumn *c)
 {
-	const AttrNumber attnum = m->has.by_names ? get_attnum(m->target, c->name) : c->target;
+	const AttrNumber attnum =
+		(AttrNumber) (m->has.by_names ? get_attnum(m->target, c->name) : c->target);
 
 	if (attnum <= 0 || c->base == TEXTOID)
 		return false;

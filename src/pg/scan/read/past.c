@@ -1,16 +1,7 @@
 /*
- * pg/query/executor/past.c: a statement that travels by a setting reads one true state, or fails.
- *
- * Each scan finds its own table's snapshot. This file checks what no scan can see:
- *
- *   - Every table below a parent must travel. A heap partition has only its present rows.
- *   - A parent must have had its present partitions at the wanted time.
- *   - A partition's earlier rows must lie within its present bounds, by which PostgreSQL prunes,
- *     orders and joins partitions.
- *   - Tables are flushed one by one. No table may lack a change that is older than the snapshot of
- *     another table, or the statement could see half of a transaction.
+ * pg/scan/read/past.c: see past.h.
  */
-#include "pg/query/hooks.h"
+#include "pg/scan/read/past.h"
 
 #include "access/parallel.h"
 #include "catalog/pg_class.h"
