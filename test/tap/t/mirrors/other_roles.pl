@@ -91,4 +91,12 @@ for my $change ('ALTER TABLE a.s ALTER d TYPE int; DROP DOMAIN a.d', q{ALTER TYP
 	is(has_run(), 'f', "no event trigger runs as the mirror's owner: $change");
 }
 is(sql('SELECT d, pg_typeof(d), l, pg_typeof(l) FROM of_s; TABLE of_view'), "5|integer|w|text\n5", 'the mirror and its view have the built-in types');
+
+# The owner of one mirror may ingest it, but not run the DDL of the schema's owner.
+sql(q{DROP EVENT TRIGGER audit; CREATE SCHEMA b; CREATE TYPE b.e AS ENUM ('x'); CREATE TABLE b.t (id int PRIMARY KEY, e b.e); SELECT bifang.mirror_schema('b', 'n', server => 'lake')});
+sql(q{SELECT bifang.ingest_schema('n'); GRANT USAGE ON SCHEMA n TO ann; GRANT USAGE ON FOREIGN SERVER lake TO ann; ALTER FOREIGN TABLE n.t OWNER TO ann;
+	ALTER TYPE b.e ADD VALUE 'y'; INSERT INTO b.t VALUES (1, 'y'); CREATE TABLE b.more (id int PRIMARY KEY); CREATE EVENT TRIGGER audit ON ddl_command_end EXECUTE FUNCTION audit()});
+outcome($node, q{SET SESSION AUTHORIZATION ann; CREATE TEMP TABLE ddl_log (tag text); CREATE TRIGGER bait AFTER INSERT ON ddl_log EXECUTE FUNCTION a.fire(); SELECT bifang.ingest('n.t')});
+is(has_run(), 'f', 'nor in the ingest of another role');
+is(sql(q{DROP EVENT TRIGGER audit; SELECT FROM bifang.ingest_schema('n'); TABLE n.t; SELECT count(*) FROM n.more}) =~ s/^\s+//rx, "1|y\n0", '... whose changes the owner applies later');
 done_testing();
