@@ -9,6 +9,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/catalog/rows/mapper.h"
+#include "pg/catalog/tables/ownership.h"
 #include "pg/server/lists.h"
 
 #define AT(member) BIFANG_MEMBER(BifangDropped, member)
@@ -38,6 +39,8 @@ bifang_dropped_take(const BifangDropped *d)
 	const bool taken = bifang_fields_take(&fields, d, true);
 
 	CommandCounterIncrement();
+	if (taken)
+		bifang_ownership_forget(d->table.id);
 	return taken;
 }
 

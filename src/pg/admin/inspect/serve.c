@@ -38,6 +38,7 @@
 
 /* Of an answer, but for its last batch. */
 #define ANSWER_BYTES_MAX (64 << 20)
+#define RIGHTS_DETAIL "A remote reader needs the privileges of a table's owner, or of pg_read_all_data."
 
 PG_FUNCTION_INFO_V1(bifang_serve_tables);
 PG_FUNCTION_INFO_V1(bifang_serve_manifest);
@@ -75,8 +76,7 @@ take_table(FunctionCallInfo fcinfo, BifangOptions *o, BifangPoint *point)
 	if (bifang_catalog_lookup(o, GetActiveSnapshot(), &row) && !may_be_served(&row))
 		ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
 						errmsg("permission denied to serve lake table %s.%s", row.ns, row.name),
-						errdetail("A remote reader needs the privileges of the table's owner, or of "
-								  "pg_read_all_data.")));
+						errdetail(RIGHTS_DETAIL)));
 	bifang_point_open(CurrentMemoryContext, o, GetActiveSnapshot(), point);
 	Assert(point->table_id != 0);
 }
@@ -94,6 +94,8 @@ typedef struct Listing
 	BifangShow rows;
 	const char *catalog;
 	const char *ns;
+	int n_served;
+	int n_others; /* tables that the caller may not be served */
 } Listing;
 
 static bool
@@ -101,12 +103,15 @@ list_table(void *arg, const BifangLakeTable *row)
 {
 	Listing *l = arg;
 
-	if (strcmp(row->catalog, l->catalog) == 0 && strcmp(row->ns, l->ns) == 0 && may_be_served(row))
-	{
-		bifang_show(&l->rows, CStringGetTextDatum(row->name));
-		bifang_show_text(&l->rows, row->metadata_location);
-		bifang_show_end_row(&l->rows);
-	}
+	if (strcmp(row->catalog, l->catalog) != 0 || strcmp(row->ns, l->ns) != 0)
+		return true;
+	l->n_others += !may_be_served(row);
+	if (!may_be_served(row))
+		return true;
+	l->n_served++;
+	bifang_show(&l->rows, CStringGetTextDatum(row->name));
+	bifang_show_text(&l->rows, row->metadata_location);
+	bifang_show_end_row(&l->rows);
 	return true;
 }
 
@@ -114,10 +119,15 @@ Datum
 bifang_serve_tables(PG_FUNCTION_ARGS)
 {
 	BifangOptions o;
+	Listing l;
 
 	take_namespace(fcinfo, &o);
-	bifang_catalog_visit_tables(
-		list_table, &(Listing){bifang_show_begin(fcinfo), bifang_catalog_enter(&o).name, o.ns});
+	l = (Listing){bifang_show_begin(fcinfo), bifang_catalog_enter(&o).name, o.ns};
+	bifang_catalog_visit_tables(list_table, &l);
+	if (l.n_served == 0 && l.n_others > 0)
+		ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
+						errmsg("permission denied to serve the lake tables of namespace \"%s\"", o.ns),
+						errdetail(RIGHTS_DETAIL)));
 	return (Datum) 0;
 }
 

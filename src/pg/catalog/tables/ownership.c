@@ -254,12 +254,23 @@ static Oid
 recorded_writer(const BifangLakeTable *row, const Record *r)
 {
 	Oid relid = r->writer;
+	Oid owner;
 
-	if (OidIsValid(relid) && !r->is_of_here)
+	if (r->state == HAS_NO_WRITER)
+		return InvalidOid;
+	if (r->state == AWAITS_WRITER || !r->is_of_here)
 		relid = r->name.ns != NULL && r->name.name != NULL
 					? get_relname_relid(r->name.name, get_namespace_oid(r->name.ns, true))
 					: InvalidOid;
-	return OidIsValid(relid) && bifang_names_lake_table(relid, row) ? relid : InvalidOid;
+	if (!OidIsValid(relid) || !bifang_names_lake_table(relid, row))
+		return InvalidOid;
+	if (r->state == HAS_WRITER)
+		return relid;
+	/* The dump's table was not admitted, because its server could not use the catalog then. */
+	owner = recorded_owner(r);
+	return has_privileges(owner_of(relid), OidIsValid(owner) ? owner : server_owner(row))
+			   ? relid
+			   : InvalidOid;
 }
 
 BifangOwnership
@@ -382,7 +393,7 @@ bifang_is_writer(Oid relid, const BifangLakeTable *row)
 
 	if (relid == stand_in)
 		return bifang_lake_is_owned_by(row, owner_of(relid));
-	if (read_record(row->id, &r) && r.is_of_here)
+	if (read_record(row->id, &r) && r.is_of_here && r.state != AWAITS_WRITER)
 		return r.writer == relid;
 	return bifang_lake_writer(row) == relid;
 }

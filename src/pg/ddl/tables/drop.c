@@ -299,6 +299,7 @@ void
 bifang_drop_managed(const BifangOptions *o, bool keeps_files)
 {
 	BifangLakeTable row;
+	Oid owner;
 	Drop d;
 
 	bifang_catalog_check_adopted();
@@ -313,9 +314,11 @@ bifang_drop_managed(const BifangOptions *o, bool keeps_files)
 	bifang_refuse_running_insert(&row);
 	bifang_file_mode_set(d.table->location.found, o->file_mode);
 	row.uuid = d.table->metadata->uuid;
+	owner = bifang_lake_owner(&row);
 	if (!drop_keeping_files(&d, !keeps_files))
 		return;
 	bifang_dropped_insert(&row, keeps_files);
+	bifang_writer_clear(&row, owner);
 	CommandCounterIncrement();
 	ereport(NOTICE,
 			(errmsg("lake table %s.%s is dropped", row.ns, row.name),
@@ -382,6 +385,7 @@ bifang_undrop_table(PG_FUNCTION_ARGS)
 	BifangLakeTable row;
 	BifangOptions o;
 	const char *catalog;
+	Oid owner = InvalidOid;
 
 	bifang_require_preloading("lake tables");
 	bifang_name_arguments("bifang.undrop_table()", fcinfo, &o);
@@ -395,7 +399,10 @@ bifang_undrop_table(PG_FUNCTION_ARGS)
 	bifang_refuse_existing(&o, &row);
 	d = bifang_dropped_last(catalog, (BifangName){o.ns, o.table});
 	if (d != NULL)
+	{
 		(void) bifang_lock_table(d->table.id, BIFANG_TABLE_DROP);
+		owner = bifang_lake_owner(&d->table);
+	}
 	if (d == NULL || !bifang_dropped_take(d))
 		ereport(ERROR,
 				(errcode(ERRCODE_FDW_TABLE_NOT_FOUND),
@@ -406,7 +413,7 @@ bifang_undrop_table(PG_FUNCTION_ARGS)
 	refuse_wiped(&row);
 	(void) bifang_last_file(row.uuid); /* An older snapshot would lack rows of the log. */
 	bifang_add_to_catalog(&row);
-	bifang_ownership_give(&row, InvalidOid);
+	bifang_ownership_give(&row, owner);
 	bifang_witness(row.uuid, row.metadata_location);
 	PG_RETURN_VOID();
 }

@@ -157,7 +157,7 @@ bifang_writers_admit(Oid relid, BifangArrival how, bool is_accepted)
 		if ((is_owner || is_accepted) && wants_to_write(&o, how, &is))
 			become_writer(&o, &row, how);
 		else if (bifang_lake_writer(&row) == relid)
-			bifang_writer_clear(&row, InvalidOid);
+			bifang_writer_clear(&row, is.owner);
 	}
 	else if (how == BIFANG_ARRIVES_ALTERED && !o.read_only && bifang_options_show_present(&o) &&
 			 has_stepped_back(is.writer))

@@ -40,16 +40,13 @@ check_no_policy(Relation rel, Oid role)
 				 errhint("Use UPDATE, and INSERT ... ON CONFLICT DO NOTHING.")));
 }
 
-/* A view lends its owner's privileges only for the rows and columns that it shows, and the whole of
- * any row can be replaced. A check option moreover runs on the old row. */
+/* A view lends its owner's privileges only for the rows and columns that it shows, but the whole of
+ * any row can be replaced. So the user needs the privilege on the table itself. */
 static void
-check_behind_view(Relation rel, const ResultRelInfo *rri)
+check_behind_view(Relation rel, AclMode mode)
 {
-	const Oid relid = RelationGetRelid(rel);
-
-	if (!has_privilege(relid, GetUserId(), ACL_UPDATE) ||
-		check_enable_rls(relid, GetUserId(), true) == RLS_ENABLED ||
-		(rri->ri_WithCheckOptions != NIL && !has_privilege(relid, GetUserId(), ACL_SELECT)))
+	if (!has_privilege(RelationGetRelid(rel), GetUserId(), mode) ||
+		check_enable_rls(RelationGetRelid(rel), GetUserId(), true) == RLS_ENABLED)
 		ereport(ERROR,
 				(errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
 				 errmsg("permission denied to replace rows of \"%s\" through a view",
@@ -72,7 +69,7 @@ bifang_keys_check_may_replace(EState *estate, ResultRelInfo *rri)
 						errdetail("With on_conflict 'update', INSERT and COPY need the UPDATE "
 								  "privilege too.")));
 	check_no_policy(rel, user);
-	check_behind_view(rel, rri);
+	check_behind_view(rel, ACL_UPDATE);
 }
 
 void
@@ -80,6 +77,8 @@ bifang_keys_check_visible(EState *estate, ResultRelInfo *rri, TupleTableSlot *ol
 {
 	ExprContext *context = GetPerTupleExprContext(estate);
 
+	/* The user can have written the conditions, which get the old row. */
+	check_behind_view(named(rri)->ri_RelationDesc, ACL_SELECT);
 	context->ecxt_scantuple = old;
 	old->tts_tableOid = RelationGetRelid(rri->ri_RelationDesc);
 	for (int i = 0; i < list_length(rri->ri_WithCheckOptions); i++)

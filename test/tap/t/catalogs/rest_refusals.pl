@@ -26,7 +26,7 @@ my $second = q{CREATE FOREIGN TABLE b (i int) SERVER cat OPTIONS (table 'T')};
 $peer->modes('lakekeeper');
 like(said($second), qr/public.T is known in this database as public.t\n.*both names.*table 't'/s, 'a second spelling of a name is refused');
 theirs(q{CREATE FOREIGN TABLE c (i int) SERVER cat OPTIONS (table 'c')});
-my $first = start_script($node, q{BEGIN; CREATE FOREIGN TABLE c (i int) SERVER cat; SET application_name = first;
+my $first = start_script($node, q{BEGIN; CREATE FOREIGN TABLE c (i int) SERVER cat OPTIONS (table 'c'); SET application_name = first;
 	DO $$ BEGIN FOR i IN 1 .. 1500 LOOP EXIT WHEN EXISTS (SELECT FROM pg_locks WHERE NOT granted); PERFORM pg_sleep(0.02); END LOOP; END $$; COMMIT});
 $node->poll_query_until('postgres', q{SELECT count(*) = 1 FROM pg_stat_activity WHERE application_name = 'first'}) or die 'the first session has not bound';
 like(said(q{CREATE FOREIGN TABLE b (i int) SERVER cat OPTIONS (table 'C')}), qr/known in this database as public.c/, '... also while another session binds the first one');

@@ -64,7 +64,7 @@ sub they_define
 
 sub import_again
 {
-	return ours(on(qq{DROP FOREIGN TABLE %s; CREATE FOREIGN TABLE %s (id int, v int) SERVER $server}));
+	return ours(on(qq{DROP FOREIGN TABLE %s; CREATE FOREIGN TABLE %s (id int, v int) SERVER $server OPTIONS (table '%s')}));
 }
 
 sub flushes_to

@@ -51,7 +51,7 @@ like(sql(q{DELETE FROM a}), qr/cannot delete from foreign table "a_topic"/, 'a t
 peer('produce a 1 3 z');
 is(sql(q{ALTER FOREIGN TABLE a ADD COLUMN "timestamp" timestamptz, ADD COLUMN tier text OPTIONS (meta 'tier'); SELECT bifang.ingest('a');
 	SELECT count("timestamp") FROM ONLY a}), "3\n3", 'new columns');
-is(sql(q{DROP FOREIGN TABLE a CASCADE; CREATE FOREIGN TABLE a (value text) SERVER lake;
+is(sql(q{DROP FOREIGN TABLE a CASCADE; CREATE FOREIGN TABLE a (value text) SERVER lake OPTIONS (table 'a');
 	CREATE FOREIGN TABLE a_topic () INHERITS (a) SERVER k OPTIONS (topic 'a', feeds_parent 'true')}) . sides('a'), '153|0|153',
 	'the mark is the lake table\'s');
 

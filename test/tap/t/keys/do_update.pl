@@ -96,9 +96,7 @@ agrees('WITH w AS (DELETE FROM TBL RETURNING id) INSERT INTO TBL SELECT id + 1, 
 agrees('WITH w AS (DELETE FROM TBL RETURNING id) UPDATE TBL t SET n = 0 WHERE EXISTS (SELECT FROM w WHERE id = t.id - 1 OFFSET 0)', '... and an UPDATE the rows');
 create();
 both('CREATE TABLE TBL_parent (LIKE TBL) PARTITION BY RANGE (id); ALTER TABLE TBL_parent ATTACH PARTITION TBL DEFAULT');
-sql('CREATE VIEW heap_too AS TABLE heap');
-agrees('WITH w AS (DELETE FROM TBL_parent RETURNING id) INSERT INTO TBL_too SELECT id + 1, 0 FROM w ON CONFLICT DO NOTHING', '... also those of a partition');
-sql('DROP FOREIGN TABLE lake_too');
+agrees('WITH w AS (DELETE FROM TBL_parent RETURNING id) INSERT INTO TBL SELECT id + 1, 0 FROM w ON CONFLICT DO NOTHING', '... also those of a partition');
 sql('ALTER TABLE heap_parent ADD PRIMARY KEY (id)');
 agrees('WITH w AS (' . upsert(9000, 9000) =~ s/TBL/TBL_parent/rx . " $add) INSERT INTO TBL SELECT generate_series(1001, 9400), 0", 'DO UPDATE changes no row that its statement has loaded');
 both('ALTER TABLE TBL_parent DETACH PARTITION TBL');

@@ -169,7 +169,7 @@ like(sql('ALTER TABLE d ALTER k TYPE numeric(50,3)'), qr/duplicate key/, 'and a 
 
 my $columns = q{SELECT string_agg(format_type(atttypid, atttypmod) || coalesce(substring(attfdwoptions::text, '(?<==)literal'), ''), ', ' ORDER BY attnum) FROM pg_attribute WHERE attnum > 0 AND attrelid = };
 is(sql("CREATE SCHEMA again; IMPORT FOREIGN SCHEMA public LIMIT TO (f, d) FROM SERVER lake INTO again; $columns 'again.f'::regclass; $columns 'again.d'::regclass;
-	INSERT INTO again.f VALUES (7); SELECT sum(k) FROM again.f; DROP SCHEMA again CASCADE"),
+	INSERT INTO f VALUES (7); SELECT sum(k) FROM again.f; DROP SCHEMA again CASCADE"),
 	"double precisionliteral, integer, realliteral\nnumericliteral, pairliteral\n7", 'IMPORT declares the option');
 
 my $dump = PostgreSQL::Test::Utils::tempdir() . '/dump.sql';

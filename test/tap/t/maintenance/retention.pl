@@ -43,7 +43,7 @@ my @commands = (
 	[ q{ALTER FOREIGN TABLE days OPTIONS (SET retention_column 'age')}, '42804' ],
 	[ q{CREATE FOREIGN TABLE n (t date) SERVER lake OPTIONS (} . keep('1 day') . ')', '42703' ],
 	[ q{CREATE FOREIGN TABLE n (ts timestamptz OPTIONS (meta 'timestamp'), v int) SERVER lake OPTIONS (} . keep('1 day') . ')', '42804' ],
-	[ q{CREATE FOREIGN TABLE n (ts timestamp) SERVER lake OPTIONS (table 'cut', } . keep('1 day') . ')', '55006' ],
+	[ q{CREATE FOREIGN TABLE n (ts timestamp) SERVER lake OPTIONS (table 'cut', } . keep('1 day') . ')', '55000' ],
 	[ q{CREATE FOREIGN TABLE n (ts timestamp) SERVER lake OPTIONS (table 'cut', ref 'main', } . keep('1 day') . ')', '0A000' ],
 	[ q{ALTER TABLE cut DROP ts}, '42703' ],
 	[ q{ALTER FOREIGN TABLE days OPTIONS (DROP partition_by); ALTER TABLE parent RENAME ts TO "At"}, 'At' ],

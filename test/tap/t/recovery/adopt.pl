@@ -178,7 +178,7 @@ like($new->safe_psql('postgres', $others), qr/^of database \S+ .* of another clu
 is($new->safe_psql('second', 'SELECT bifang.adopt() > 0'), 't', 'which does');
 is($new->safe_psql('postgres', $others), '', 'then nothing is told');
 is(join(q{}, ($new->psql('second', q{SET client_min_messages = warning; SELECT FROM bifang.undrop_table('lake', 'public', 'later');
-	CREATE FOREIGN TABLE later (i int) SERVER lake; INSERT INTO later VALUES (2); SELECT rows FROM bifang.flush('later')}))[ 1, 2 ]), 1,
+	CREATE FOREIGN TABLE later (i int) SERVER lake OPTIONS (table 'later'); INSERT INTO later VALUES (2); SELECT rows FROM bifang.flush('later')}))[ 1, 2 ]), 1,
 	'a table that was dropped before the upgrade is adopted too');
 
 like(complaint($new, "\\c second\nINSERT INTO keyed VALUES ($_, 'again')"), qr/duplicate key/, "a table made with USING bifang keeps its key $_") for 1, 2;

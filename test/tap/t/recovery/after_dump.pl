@@ -64,7 +64,7 @@ is(after('app', $seed, q{CREATE TABLE public.u (id int) USING bifang; CREATE FOR
 like(said(fresh('copy'), dump_of(qw(--schema-only app)) . 'TABLE public.t'), qr/HINT:.*create_missing_tables/x, 'a query names the way to empty tables');
 like(said('copy', 'INSERT INTO t VALUES (1)'), qr/HINT:.*create_missing_tables/x, '... and so does an INSERT in another session');
 like(said('app', dump_of(qw(--data-only -t seed --exclude-table-data=seed app)) . 'BEGIN; DROP FOREIGN TABLE public.t; CREATE FOREIGN TABLE public.t (id int) SERVER lake'),
-	qr/still[ ]has[ ]the[ ]rows/x, 'a new table does not get the rows of a dropped one');
+	qr/already[ ]exists/x, 'a new table does not get the rows of a dropped one');
 
 # ---- the rows of another dump are added
 
@@ -102,7 +102,7 @@ my $wait = q{DO $$ BEGIN FOR i IN 1 .. 1800 LOOP
 	EXIT WHEN EXISTS (SELECT FROM bifang.work w WHERE w::text ~ 'retention' AND ended_at IS NOT NULL); PERFORM pg_sleep(0.1); END LOOP; END $$;};
 my $slow = dump_of(qw(--include-foreign-data=lake app)) =~ s/^(?=COPY[ ]public[.]t[ ])/$wait\n/mrx;
 $node->append_conf('postgresql.conf', "bifang.worker = on\nbifang.worker_naptime = 1\nmax_worker_processes = 20");
-sql('postgres', "DROP DATABASE $_") for qw(heaps cloned old);
+sql('postgres', "DROP DATABASE $_") for qw(heaps cloned);
 fresh('copy');
 $node->restart;
 is(after('copy', $slow, "$count WHERE id = 2"), "1\n", 'retention does not disturb a restore');

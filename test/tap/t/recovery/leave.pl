@@ -94,7 +94,7 @@ is(sql(q{SELECT namespace, table_name, ledgers, entries, problem FROM bifang.rec
 is(sql(q{SELECT namespace, table_name, ledgers, entries, problem FROM bifang.recover('apart') ORDER BY 2}),
 	"public|Odd % name|4|800|\npublic|x|4|800|", 'in another warehouse');
 is(sql(q{SELECT * FROM bifang.recover('lake')}), '', 'once');
-sql(q{CREATE FOREIGN TABLE t (w int, i int) SERVER lake OPTIONS ("table" 't2'); CREATE FOREIGN TABLE z (w int, i int) SERVER lake;
+sql(q{CREATE FOREIGN TABLE t (w int, i int) SERVER lake OPTIONS ("table" 't2'); CREATE FOREIGN TABLE z (w int, i int) SERVER lake OPTIONS (table 'z');
 	IMPORT FOREIGN SCHEMA public FROM SERVER apart INTO public});
 is(wrong($node), $all, 'all rows, and no others');
 is(sql('SELECT bifang.remove_garbage()'), '0', 'nothing of it is garbage');
@@ -122,7 +122,7 @@ $node->safe_psql('template1', 'DROP DATABASE postgres');
 is($out, "Odd % name|5|810|\nx|6|820|", 'from a database that was dropped');
 like($err, qr/NOTICE: +the end of ledger \d+ is not known/, 'which could not say where ledgers end');
 is($node->safe_psql('heir', q{SELECT string_agg(table_name, ' ' ORDER BY table_name) FROM bifang.recover('lake') WHERE problem IS NULL}), 'early t2 z', 'embedded tables too');
-$node->safe_psql('heir', q{CREATE FOREIGN TABLE t (w int, i int) SERVER lake OPTIONS ("table" 't2'); CREATE FOREIGN TABLE z (w int, i int) SERVER lake;
+$node->safe_psql('heir', q{CREATE FOREIGN TABLE t (w int, i int) SERVER lake OPTIONS ("table" 't2'); CREATE FOREIGN TABLE z (w int, i int) SERVER lake OPTIONS (table 'z');
 	IMPORT FOREIGN SCHEMA public FROM SERVER apart INTO public});
 is(wrong($node, 'heir'), $all, 'all rows');
 $node->safe_psql('heir', 'SELECT bifang.adopt()');

@@ -23,7 +23,7 @@ there(put(1, 1000) . "SELECT bifang.commit('t'), bifang.optimize('t'), bifang.ro
 	. put(1001, 2000) . "SELECT bifang.roll('t'); SELECT bifang.offload('t'); SET bifang.log_storage = files;"
 	. put(2001, 12000) . put(12001, 12002) . "RESET bifang.log_storage;" . join('', map { put($_, $_) } 12003 .. 12100)
 	. both('DELETE FROM %s WHERE i %% 11 = 0') . "SELECT bifang.commit('t');" . put(12101, 12200) . both('UPDATE %s SET w = -1 WHERE i %% 13 = 0')
-	. q{CREATE ROLE reader LOGIN; GRANT USAGE ON FOREIGN SERVER lake TO reader; CREATE ROLE guest LOGIN; GRANT SELECT ON t TO guest;
+	. q{CREATE ROLE reader LOGIN IN ROLE pg_read_all_data; GRANT USAGE ON FOREIGN SERVER lake TO reader; CREATE ROLE guest LOGIN; GRANT SELECT ON t TO guest;
 		ALTER FOREIGN TABLE t ADD e bigint OPTIONS (meta 'entry')});
 
 my $near = PostgreSQL::Test::Cluster->new('near');

@@ -65,7 +65,7 @@ for my $role ('reader', 'plain')
 	denied($role, "SELECT * FROM $_", "$role: SELECT without a grant") for 't', 'orders', 'alpha';
 	denied($role, "SELECT * FROM bifang.$_", "$role: bifang.$_ without a grant") for "manifest('orders')", "snapshots('orders')", "manifest('t')";
 }
-is(as('plain', q{SELECT count(*), count(metadata_location) FROM bifang.tables}), '2|0', 'paths are not shown to everyone');
+is(as('plain', q{SELECT count(*), count(metadata_location) FROM bifang.tables}), '0|0', 'USAGE on the server shows no table');
 
 # A server of one's own has no directories of one's choice, and works.
 is(as('plain', q{SET client_min_messages = error; CREATE SERVER own FOREIGN DATA WRAPPER bifang_fdw; CREATE FOREIGN TABLE own (i int) SERVER own;

@@ -40,11 +40,11 @@ for my $table (qw(files deletes good))
 {
 	$node->safe_psql('postgres', qq{
 		SET bifang.create_on_ddl = off;
+		CREATE FOREIGN TABLE ${table}_plain (id bigint) SERVER s OPTIONS (namespace 'public', "table" '$table');
+		ALTER TABLE ${table}_plain OWNER TO plain;
+		GRANT SELECT ON ${table}_plain TO reader;
 		CREATE FOREIGN TABLE ${table}_super (id bigint) SERVER s OPTIONS (namespace 'public', "table" '$table');
 		GRANT SELECT ON ${table}_super TO plain, reader;
-		SET ROLE plain;
-		CREATE FOREIGN TABLE ${table}_plain (id bigint) SERVER s OPTIONS (namespace 'public', "table" '$table');
-		GRANT SELECT ON ${table}_plain TO reader;
 	});
 }
 

@@ -77,6 +77,9 @@ is(ann(q{SET lock_timeout = '60s'; CREATE TABLE hr.later (id int, v int) USING b
 	ALTER TABLE hr.later DROP id; ALTER TABLE hr.later RENAME TO latest; DROP TABLE hr.latest}), q{}, "a stranger's lock holds up no DDL of the owner");
 $squatter->query('COMMIT; DROP TABLE waits');
 is(eve('SELECT count(*) FROM bifang.dropped_tables'), 0, 'a stranger sees no dropped table');
+dba(q{SELECT bifang.undrop_table('lake', 'hr', 'latest')});
+is(eve('IMPORT FOREIGN SCHEMA hr LIMIT TO (latest) FROM SERVER lake INTO eve') . q{ } . ann('IMPORT FOREIGN SCHEMA hr LIMIT TO (latest) FROM SERVER lake INTO hr; TABLE hr.latest'), '42501 1',
+	'an undropped table has its last owner');
 
 ann('CREATE TABLE hr.brief USING bifang AS SELECT 1 AS id');
 $squatter->query('BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1');

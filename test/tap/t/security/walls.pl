@@ -67,7 +67,7 @@ my $before = in("SELECT table_id FROM bifang.iceberg_tables WHERE table_name = '
 my $location = in("SELECT regexp_replace(metadata_location, '/metadata/.*', '') FROM bifang.iceberg_tables WHERE table_name = 'theirs'");
 in("SELECT bifang.drop_table('lake', 'public', 'theirs')");
 in("SELECT bifang.register_table('lake', 'public', 'again', '$location')");
-in("CREATE FOREIGN TABLE again (i int) SERVER lake");
+in("CREATE FOREIGN TABLE again (i int) SERVER lake OPTIONS (table 'again')");
 is(in('SELECT count(*), sum(i) FROM again'), '200|20100', 'registered again: all rows, those of the log too');
 is(in("SELECT table_id FROM bifang.iceberg_tables WHERE table_name = 'again'"), $before, 'by its old number');
 in('DROP FOREIGN TABLE theirs');
@@ -106,13 +106,14 @@ like(failure(as('mallory', "SELECT bifang.share_catalog('own', 'same')")), qr/pe
 like(failure(as('mallory', "SELECT bifang.adopt_catalog('own', 'same')")), qr/must be owner of foreign server own/, 'so is giving');
 is(in(as('owner', 'SELECT count(*), sum(i) FROM secret')), '10|55', 'the owner has all rows');
 
-# Shared, it reads and writes, and takes nothing away.
+# Shared, it serves the owner of a table, and takes nothing away.
 in('GRANT USAGE ON FOREIGN SERVER own TO mallory');
 like(failure(as('mallory', "SELECT bifang.share_catalog('own', 'same')")), qr/must be owner of foreign server own/, 'not that of whoever uses it');
 in('REVOKE USAGE ON FOREIGN SERVER own FROM mallory');
 in(as('owner', "SELECT bifang.share_catalog('own', 'same')"));
-in(as('mallory', 'INSERT INTO stolen VALUES (100)'));
-is(in(as('mallory', 'SELECT count(*), sum(i) FROM stolen')), '11|155', 'shared: read and written');
+in(as('owner', 'INSERT INTO secret VALUES (100)'));
+like(failure(as('mallory', 'SELECT * FROM stolen')), qr/permission denied for lake table/, "shared: another role's table stays closed");
+is(in('BEGIN; ALTER TABLE stolen OWNER TO owner; SELECT count(*), sum(i) FROM stolen; ROLLBACK'), '11|155', "... and the owner's second name reads");
 like(failure(as('mallory', "SELECT bifang.drop_table('same', 'public', 'secret')")), qr/must be owner of foreign server own/, 'not dropped');
 in(as('owner', "SELECT bifang.unshare_catalog('own', 'same')"));
 like(failure(as('mallory', 'SELECT * FROM stolen')), qr/catalog "own" belongs to server "own"/, 'taken back');

@@ -40,7 +40,8 @@ is(sql('SET ROLE typist; ALTER DOMAIN amount ADD CHECK (VALUE > -5); RESET ROLE;
 	-1, 'a row that violates a NOT VALID constraint is read');
 like(sql('INSERT INTO fees VALUES (3, -2); ALTER DOMAIN amount VALIDATE CONSTRAINT positive'), qr/\A23514.*\n23514/x, 'but not written or validated');
 is(sql('UPDATE fees SET a = 1 WHERE a < 0; ALTER DOMAIN amount VALIDATE CONSTRAINT positive; SELECT sum(a) FROM fees'), 1, 'until it is repaired');
-like(sql(q{ALTER DOMAIN fee ADD CHECK (VALUE > 9) NOT VALID; CREATE FOREIGN TABLE plain (id int, a int) SERVER lake OPTIONS (table 'fees'); INSERT INTO plain VALUES (4, 100); TABLE fees}),
+like(sql(q{ALTER DOMAIN fee ADD CHECK (VALUE > 9) NOT VALID; CREATE FOREIGN TABLE plain (id int, a int) SERVER lake OPTIONS (table 'fees');}
+	. hand_over('fees', 'plain') . 'INSERT INTO plain VALUES (4, 100);' . hand_over('plain', 'fees') . 'TABLE fees'),
 	qr/^23514.*fee_check"/x, 'valid constraints beside it are still checked');
 
 # ---- a key that another SERIALIZABLE transaction takes first

@@ -131,7 +131,7 @@ for my $case (@cases)
 	append_to_file("$place/v1.metadata.json", bytes($said));
 	is(rows($db, "CREATE SCHEMA said; IMPORT FOREIGN SCHEMA x FROM SERVER lake INTO said OPTIONS (location '$dir/said/$db/t'); SELECT obj_description('said.t'::regclass, 'pg_class'), col_description('said.t'::regclass, 1), col_description('said.t'::regclass, 2) IS NULL"), "$word|$good|t", "$encoding: comments");
 	my $lacking = rows('postgres', qq{CREATE FOREIGN TABLE ${db}_u ("$bad" int, n int) SERVER lake OPTIONS (partition_by '"$bad"'); SELECT metadata_location FROM bifang.tables WHERE table_name = '${db}_u'});
-	like(rows($db, "SELECT bifang.register_table('lake', 'public', 'lacking', '$lacking'); CREATE FOREIGN TABLE lacking (n int) SERVER lake OPTIONS (partition_by 'n')"), qr/is\ not\ partitioned\ by\ n/x,
+	like(rows($db, "SELECT bifang.register_table('lake', 'public', 'lacking', '$lacking'); CREATE FOREIGN TABLE lacking (n int) SERVER lake OPTIONS (table 'lacking', partition_by 'n')"), qr/is\ not\ partitioned\ by\ n/x,
 		"$encoding: a partitioning is compared with one whose column has no name here");
 	is(rows($db, "SELECT * FROM bifang.commit('o') \\g /dev/null\nSELECT * FROM o"), $good, "$encoding: its commit");
 }

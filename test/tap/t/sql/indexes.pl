@@ -133,7 +133,7 @@ like(said("CREATE UNIQUE INDEX u ON k (a); ALTER TABLE k DROP CONSTRAINT u; CREA
 is(sql("ALTER TABLE k RENAME CONSTRAINT u TO w; ALTER INDEX w RENAME TO x; DROP INDEX x; $twice RETURNING b"), "1\n2", 'and has its name');
 like(said('CREATE TABLE two (a int PRIMARY KEY, b int NOT NULL); DROP INDEX two_pkey'), qr/HINT: +Write ALTER TABLE/, 'DROP INDEX leaves a primary key');
 like(said(q{SET check_function_bodies = off; SET row_security = off; SET search_path = ''; ALTER TABLE public.two ADD PRIMARY KEY (b)}), qr/multiple primary keys/, 'and so does a restore');
-like(said(q{CREATE FOREIGN TABLE beside (a int PRIMARY KEY, b int) SERVER lake OPTIONS ("table" 'two'); ALTER TABLE beside DROP a; DROP TABLE beside; INSERT INTO two VALUES (1, 1), (1, 2)}),
+like(said(q{CREATE FOREIGN TABLE beside (a int, b int) SERVER lake OPTIONS ("table" 'two'); ALTER TABLE beside DROP a; DROP TABLE beside; INSERT INTO two VALUES (1, 1), (1, 2)}),
 	qr/duplicate key/, 'a column that stays in the lake table keeps its key');
 is(sql(q{ALTER TABLE two SET (on_conflict = 'update'); ALTER TABLE two DROP a; INSERT INTO two VALUES (1), (1) RETURNING b}), "1\n1", 'a key and on_conflict go with its column');
 sql(q{CREATE TABLE secret (a int CONSTRAINT secret_key PRIMARY KEY, b int); GRANT INSERT, UPDATE, SELECT (b) ON secret TO stranger});

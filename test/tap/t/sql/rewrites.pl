@@ -140,9 +140,9 @@ sql(q{CREATE FOREIGN TABLE spelled (c text, m text) SERVER lake OPTIONS (managed
 	CREATE FOREIGN TABLE other_name (c text, m text) SERVER lake OPTIONS ("table" 'spelled')});
 sub there_and_back { my ($table) = @_; return "ALTER TABLE $table ALTER c TYPE numeric, ALTER m TYPE mood; ALTER TABLE $table ALTER c TYPE text, ALTER m TYPE text; SELECT c, m FROM $table" }
 is(sql(there_and_back('other_name')), '1e3|w1', 'another name for a lake table writes no row');
-my $lacking = 'BEGIN; ALTER TABLE other_name ADD more int;';
-like(error_of($lacking . there_and_back('spelled')), qr/cannot[ ]write[ ]the[ ]rows/x, 'a managed table that lacks a column refuses to show the stored text');
-is(sql("$lacking UPDATE other_name SET c = '1000';" . there_and_back('spelled') . '; ROLLBACK'), '1000|w1', '... unless the cast gives the same');
+my $lacking = 'ALTER TABLE spelled ADD more int; SET LOCAL bifang.create_on_ddl = off; ALTER TABLE spelled DROP more; RESET bifang.create_on_ddl;';
+like(error_of("BEGIN; $lacking" . there_and_back('spelled')), qr/cannot[ ]write[ ]the[ ]rows/x, 'a managed table that lacks a column refuses to show the stored text');
+is(sql("BEGIN; UPDATE spelled SET c = '1000'; $lacking" . there_and_back('spelled') . '; ROLLBACK'), '1000|w1', '... unless the cast gives the same');
 is(sql(there_and_back('spelled')), '1000|w1', 'a managed table gets the values of the cast');
 
 sub managed { my ($columns, $row) = @_; return "DROP FOREIGN TABLE IF EXISTS m, m2; CREATE FOREIGN TABLE m ($columns) SERVER lake OPTIONS (managed 'true'); INSERT INTO m VALUES $row;" }
