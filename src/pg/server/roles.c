@@ -81,7 +81,7 @@ bifang_check_utility_role(Node *statement)
 	Oid user;
 
 	GetUserIdAndSecContext(&user, &context);
-	if ((context & SECURITY_BORROWED_ROLE) == 0 || IsBackgroundWorker ||
+	if ((context & SECURITY_BORROWED_ROLE) == 0 || MyBackendType == B_BG_WORKER ||
 		GetCommandLogLevel(statement) == LOGSTMT_ALL)
 		return;
 	ereport(ERROR,
