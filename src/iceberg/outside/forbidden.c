@@ -8,8 +8,8 @@
 #include "iceberg/commit/write_properties.h"
 #include "iceberg/outside/outside.h"
 
-static bool
-names_a_path(const char *key)
+bool
+bf_ice_property_names_path(const char *key)
 {
 	static const char *const keys[] = {BF_ICE_DATA_PATH, BF_ICE_METADATA_PATH,
 									   "write.object-storage.path", "write.folder-storage.path"};
@@ -54,7 +54,7 @@ bf_ice_find_forbidden(const BfIceMetadata *base, const BfIceMetadata *next, bool
 		const bool is_ours = bf_ice_property_is_private(next->properties.keys[i]);
 
 		*key = next->properties.keys[i];
-		if ((is_ours || (!may_set_paths && names_a_path(*key))) &&
+		if ((is_ours || (!may_set_paths && bf_ice_property_names_path(*key))) &&
 			(base == NULL || differs(bf_ice_property(base, *key), next->properties.values[i])))
 			return is_ours ? BF_ICE_OUR_PROPERTY : BF_ICE_PATH_PROPERTY;
 	}

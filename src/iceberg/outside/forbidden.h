@@ -15,6 +15,8 @@ typedef enum BfIceForbidden
 	BF_ICE_PATH_PROPERTY
 } BfIceForbidden;
 
+/* True for a table property that says where files are written. */
+extern bool bf_ice_property_names_path(const char *key);
 /*
  * Finds the first *key that `next` sets but that is forbidden to clients. `base` is NULL for a new
  * table.

@@ -7,7 +7,6 @@
 
 #include "access/xlog.h"
 #include "miscadmin.h"
-#include "utils/acl.h"
 #include "utils/builtins.h"
 #include "utils/inval.h"
 #include "utils/snapmgr.h"
@@ -24,6 +23,7 @@
 #include "pg/server/attempt.h"
 #include "pg/server/embedded.h"
 #include "pg/server/lists.h"
+#include "pg/server/version.h"
 #include "pg/table/table.h"
 
 PG_FUNCTION_INFO_V1(bifang_table_consumers);
@@ -161,6 +161,15 @@ show_outage(BifangShow *r, const BifangOptions *o)
 	bifang_show_or_null(r, TimestampTzGetDatum(since), since == 0);
 }
 
+/* An error can show values of columns and tables that a reader may not see. */
+static const char *
+text_for_owner(Oid relid, const char *text)
+{
+	return !bifang_inspects_for_monitor() && bifang_owns_relation(relid, GetUserId())
+			   ? text
+			   : BIFANG_HIDDEN;
+}
+
 static void
 show_lag(BifangShow *r, const BifangOptions *o)
 {
@@ -184,8 +193,7 @@ show_lag(BifangShow *r, const BifangOptions *o)
 	if (s.problem == NULL)
 		bifang_show_null(r);
 	else
-		bifang_show(r,
-					CStringGetTextDatum(bifang_inspects_for_monitor() ? BIFANG_HIDDEN : s.problem));
+		bifang_show(r, CStringGetTextDatum(text_for_owner(o->relid, s.problem)));
 	if (seen)
 		show_unpublished(r, &s.backlog);
 	while (r->n < WORKER_COLUMN)
@@ -256,10 +264,7 @@ see_violation(void *arg)
 	const BifangViolation v = bifang_standing_violation(s->options);
 
 	if (v.message != NULL)
-		s->problem = !bifang_inspects_for_monitor() &&
-							 pg_class_aclcheck(v.relid, GetUserId(), ACL_SELECT) == ACLCHECK_OK
-						 ? v.message
-						 : BIFANG_HIDDEN;
+		s->problem = text_for_owner(v.relid, v.message);
 }
 
 static void
@@ -274,7 +279,7 @@ see_difference(void *arg)
 		return;
 	bifang_foreach (const BifangFeedState, state, bifang_feed_states(row.id, GetActiveSnapshot()))
 		if (state->difference != NULL)
-			s->problem = bifang_inspects_for_monitor() ? BIFANG_HIDDEN : state->difference;
+			s->problem = text_for_owner(s->options->relid, state->difference);
 }
 
 static void
@@ -294,8 +299,7 @@ show_danger(BifangShow *r, const BifangOptions *o)
 	const BifangMirrorAlert *mirror = bifang_mirror_alert(o->relid);
 
 	if (mirror != NULL)
-		show_alert(r, bifang_inspects_for_monitor() ? BIFANG_HIDDEN : mirror->message, mirror->hint,
-				   mirror->name);
+		show_alert(r, text_for_owner(o->relid, mirror->message), mirror->hint, mirror->name);
 	if (mirror != NULL || o->ns == NULL || o->table == NULL || !bifang_options_own(o))
 		return;
 	if (bifang_attempt_with_short_timeout(o->serverid, see_violation, &s) == NULL &&

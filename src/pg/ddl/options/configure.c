@@ -6,9 +6,12 @@
 #include "postgres.h"
 
 #include "fmgr.h"
+#include "miscadmin.h"
+#include "utils/acl.h"
 #include "utils/builtins.h"
 
 #include "iceberg/commit/commit.h"
+#include "iceberg/outside/forbidden.h"
 #include "iceberg/spec/properties.h"
 #include "pg/maintain/amend.h"
 #include "pg/server/encoding.h"
@@ -54,6 +57,18 @@ check_value(const char *key, const char *value)
 						errhint("It must be %s.", expected)));
 }
 
+static void
+check_path_roles(const char *key)
+{
+	if (bf_ice_property_names_path(key) &&
+		(!has_privs_of_role(GetUserId(), ROLE_PG_READ_SERVER_FILES) ||
+		 !has_privs_of_role(GetUserId(), ROLE_PG_WRITE_SERVER_FILES)))
+		ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
+						errmsg("permission denied to set property \"%s\"", key),
+						errdetail("It names a directory, and so needs the privileges of "
+								  "pg_read_server_files and pg_write_server_files.")));
+}
+
 /* Any name is a valid property, so a misspelt one would do nothing in silence. */
 static void
 warn_of_near_miss(const char *key)
@@ -85,7 +100,10 @@ bifang_set_property(PG_FUNCTION_ARGS)
 				 errdetail("Properties that begin with \"%s\" are maintained by the extension.",
 						   OUR_PROPERTIES)));
 	if (change.value != NULL)
+	{
+		check_path_roles(change.key);
 		check_value(text_to_cstring(PG_GETARG_TEXT_PP(1)), text_to_cstring(PG_GETARG_TEXT_PP(2)));
+	}
 	bifang_amend_all(PG_GETARG_OID(0), "bifang.set_property()",
 					 &(BifangAmendment){write_property, check_followed, &change});
 	if (change.value != NULL)

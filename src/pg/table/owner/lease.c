@@ -7,6 +7,7 @@
 #include "access/xlog.h"
 #include "miscadmin.h"
 #include "nodes/value.h"
+#include "utils/acl.h"
 #include "utils/builtins.h"
 #include "utils/timestamp.h"
 
@@ -293,6 +294,7 @@ worst_lease(const List *rows, const char *warehouse)
 Datum
 bifang_show_leases(PG_FUNCTION_ARGS)
 {
+	const bool sees_paths = is_member_of_role(GetUserId(), ROLE_PG_READ_SERVER_FILES);
 	BifangShow r = bifang_show_begin(fcinfo);
 	const List *rows = bifang_lease_rows();
 
@@ -305,7 +307,7 @@ bifang_show_leases(PG_FUNCTION_ARGS)
 			continue;
 		if (s.rank == 0)
 			bifang_catalog_visit_tables(note_copied_table, &s);
-		bifang_show_text(&r, l->warehouse);
+		bifang_show_text(&r, sees_paths ? l->warehouse : "(hidden)");
 		bifang_show_text(&r, RecoveryInProgress() ? "standby" : shown_states[s.rank].name);
 		bifang_show(&r, TimestampTzGetDatum(l->since));
 		bifang_show_count(&r, l->known.term);
