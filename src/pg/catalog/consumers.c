@@ -14,6 +14,7 @@
 #include "pg/catalog/rows/mapper.h"
 #include "pg/catalog/show.h"
 #include "pg/catalog/travel.h"
+#include "pg/catalog/tables/creators.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
@@ -102,13 +103,14 @@ bifang_consumer_get(Oid relid, int64 table_id, const char *name, Snapshot snap)
 				 errmsg("consumer \"%s\" of \"%s\" does not exist", name, get_rel_name(relid)),
 				 errhint("The view bifang.consumers lists the consumers, and "
 						 "bifang.create_consumer() creates one.")));
-	if (!has_privs_of_role(GetUserId(), get_role_oid(c->owner, true)) &&
-		!bifang_owns_relation(relid, GetUserId()))
+	if (!bifang_is_creator(c->owner) && !bifang_owns_relation(relid, GetUserId()))
 		ereport(
 			ERROR,
 			(errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
 			 errmsg("must be owner of consumer \"%s\"", name),
-			 errdetail("It belongs to role \"%s\".", c->owner),
+			 OidIsValid(bifang_creator_role(c->owner))
+				 ? errdetail("It belongs to role \"%s\".", bifang_creator_name(c->owner))
+				 : errdetail("Its role was dropped."),
 			 errhint(
 				 "Create a consumer with another name, or read this one as the table's owner.")));
 	return c;

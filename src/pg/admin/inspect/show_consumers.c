@@ -17,6 +17,7 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/consumers.h"
+#include "pg/catalog/tables/creators.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
@@ -118,7 +119,7 @@ show_consumer(BifangShow *r, const BifangOptions *o, const BifangConsumer *c)
 		(void) bifang_attempt_with_short_timeout(o->serverid, examine, &s);
 	age.time = s.age_ms * 1000;
 	show_text(r, c->name);
-	show_text(r, c->owner);
+	show_text(r, GetUserNameFromId(bifang_creator_role(c->owner), true));
 	bifang_show(r, BoolGetDatum(c->retention_deletes));
 	bifang_show_or_null(r, TimestampTzGetDatum(c->advanced_at), c->advanced_at == 0);
 	bifang_show_or_null(r, IntervalPGetDatum(&age), s.age_ms < 0);

@@ -24,7 +24,9 @@ typedef struct Place
 	const char *condition;
 } Place;
 
-static const Place places[] = {{"iceberg_view", "owner", "true"},
+static const Place places[] = {{"consumer", "owner", "true"},
+							   {"feed_statement", "author", "true"},
+							   {"iceberg_view", "owner", "true"},
 							   {"iceberg_namespace_properties", "property_value",
 								"property_key = '" BIFANG_NAMESPACE_CREATOR "'"}};
 
@@ -61,6 +63,15 @@ bifang_creator_role(const char *text)
 	return GetUserNameFromId(role, true) != NULL && (named == role || !OidIsValid(named))
 			   ? role
 			   : InvalidOid;
+}
+
+const char *
+bifang_creator_name(const char *text)
+{
+	const Oid role = bifang_creator_role(text);
+	const char *name = after_number(after_number(text));
+
+	return OidIsValid(role) ? GetUserNameFromId(role, false) : name != NULL ? name : text;
 }
 
 bool

@@ -25,6 +25,8 @@
 extern const char *bifang_creator_text(Oid role);
 /* Returns the role that a stored text means, or InvalidOid. `text` may be NULL. */
 extern Oid bifang_creator_role(const char *text);
+/* Returns that role's name, or else the name that was stored. */
+extern const char *bifang_creator_name(const char *text);
 /* True if the text means a role whose privileges the current user has. */
 extern bool bifang_is_creator(const char *text);
 

@@ -15,7 +15,7 @@ typedef struct BifangFeedStatement
 	ItemPointerData row;
 	Oid topic; /* the topic's foreign table */
 	Oid target;
-	const char *author; /* by name, because a restore may lack the role */
+	const char *author; /* see tables/creators.h */
 	const char *sql;
 	List *settings; /* Strings: the names and values of the author's settings, in turns */
 	List *columns;	/* Strings: which column of its SELECT fills which of the table */

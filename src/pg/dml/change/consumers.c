@@ -21,6 +21,7 @@
 #include "lake/maintain/times.h"
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/consumers.h"
+#include "pg/catalog/tables/creators.h"
 #include "pg/catalog/waiting_records.h"
 #include "pg/server/changed.h"
 #include "pg/server/version.h"
@@ -66,7 +67,7 @@ Datum
 bifang_create_consumer(PG_FUNCTION_ARGS)
 {
 	BifangConsumer c = {.name = consumer_name(fcinfo),
-						.owner = GetUserNameFromId(GetUserId(), false),
+						.owner = bifang_creator_text(GetUserId()),
 						.retention_deletes = PG_GETARG_BOOL(3)};
 	const Oid relid = PG_GETARG_OID(0);
 	const bool existing_rows = PG_GETARG_BOOL(2);

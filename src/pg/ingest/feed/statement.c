@@ -22,6 +22,7 @@
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 
+#include "pg/catalog/tables/creators.h"
 #include "pg/maintain/lake.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
@@ -65,13 +66,12 @@ static Oid
 role_of(const BifangFeedStatement *s)
 {
 	const Oid owners[] = {bifang_relation_owner(s->target), bifang_relation_owner(s->topic)};
-	Oid role = get_role_oid(s->author, true);
+	Oid role = bifang_creator_role(s->author);
 
 	if (!OidIsValid(role))
 		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_OBJECT),
-						errmsg("feed \"%s\" has lost its author, role \"%s\"",
-							   get_rel_name(s->topic), s->author),
-						errdetail("The role was dropped or renamed."),
+						errmsg("feed \"%s\" has lost its author", get_rel_name(s->topic)),
+						errdetail("The role was dropped."),
 						errhint("Call bifang.create_feed() again. The offsets stay.")));
 	for (int i = 0; i < (int) lengthof(owners); i++)
 		if (has_privs_of_role(role, owners[i]) && !has_privs_of_role(owners[i], role))
@@ -79,7 +79,7 @@ role_of(const BifangFeedStatement *s)
 	if (!has_privs_of_role(owners[0], role) || !has_privs_of_role(owners[1], role))
 		ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
 						errmsg("the tables of feed \"%s\" do not both belong to its author \"%s\"",
-							   get_rel_name(s->topic), s->author),
+							   get_rel_name(s->topic), bifang_creator_name(s->author)),
 						errhint("Give both tables one owner, and call bifang.create_feed() as that "
 								"role. The offsets stay.")));
 	return role;
@@ -304,7 +304,7 @@ bifang_create_feed(PG_FUNCTION_ARGS)
 {
 	BifangOptions *topic = topic_argument(PG_GETARG_OID(0), "bifang.create_feed()");
 	BifangFeedStatement s = {.topic = topic->relid,
-							 .author = GetUserNameFromId(GetUserId(), false),
+							 .author = bifang_creator_text(GetUserId()),
 							 .sql = text_to_cstring(PG_GETARG_TEXT_PP(1)),
 							 .settings = present_settings()};
 	BifangIdentitySwitch caller;
@@ -319,7 +319,7 @@ bifang_create_feed(PG_FUNCTION_ARGS)
 	table_id = bifang_table_begin_work(s.target, "bifang.create_feed()");
 	(void) bifang_lock_feeds(table_id, true);
 	bifang_feeds_check_topic(topic, s.target);
-	s.author = GetUserNameFromId(role_of(&s), false);
+	s.author = bifang_creator_text(role_of(&s));
 	bifang_feed_statement_store(&s);
 	caller = bifang_feed_become_author(&s);
 	bifang_options_get(s.topic, topic);
