@@ -117,6 +117,7 @@ unlink grep { /parquet/x } @files;
 like(repair('own'), qr/given\ up,\ with\ a\ row\ count\ of\ 1\b/x, 'its data file is');
 is(rows('own'), '199|19900|0', 'and no other');
 
+sql(q{ALTER SERVER served OPTIONS (worker 'off')}, 'other');
 $rest->stop;
 my $clock = Clock->new($node);
 $clock->start_worker;
