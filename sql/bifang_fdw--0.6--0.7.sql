@@ -138,6 +138,34 @@ COMMENT ON TABLE bifang.engine_change IS 'The foreign tables that left out a col
 
 -- Rights on the catalog tables and views ----------------------------------------------------------
 
+CREATE FUNCTION bifang.set_sequence(original regprocedure, sequence regclass, value bigint, is_called boolean) RETURNS bigint
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_set_sequence';
+COMMENT ON FUNCTION bifang.set_sequence(regprocedure, regclass, bigint, boolean) IS
+	'Stands for setval() in the plans of pg_write_all_data, and refuses the extension''s sequences.';
+GRANT EXECUTE ON FUNCTION bifang.set_sequence(regprocedure, regclass, bigint, boolean) TO PUBLIC;
+
+CREATE FUNCTION bifang.guard_write() RETURNS trigger
+	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_guard_write';
+COMMENT ON FUNCTION bifang.guard_write() IS 'Trigger that refuses a role without a grant on the table itself.';
+REVOKE ALL ON FUNCTION bifang.guard_write() FROM PUBLIC;
+
+-- Logical replication fires only the triggers for rows.
+DO $$
+DECLARE
+	ours regclass;
+BEGIN
+	FOR ours IN SELECT c.oid FROM pg_catalog.pg_class c
+		JOIN pg_catalog.pg_depend d ON d.classid = c.tableoid AND d.objid = c.oid AND d.deptype = 'e'
+		JOIN pg_catalog.pg_extension e ON e.oid = d.refobjid AND e.extname = 'bifang_fdw'
+		WHERE c.relkind = 'r'
+	LOOP
+		EXECUTE pg_catalog.format('CREATE TRIGGER guard_grant BEFORE INSERT OR UPDATE OR DELETE ON %1$s FOR EACH STATEMENT EXECUTE FUNCTION bifang.guard_write();
+			CREATE TRIGGER guard_row AFTER INSERT OR UPDATE OR DELETE ON %1$s FOR EACH ROW EXECUTE FUNCTION bifang.guard_write();
+			ALTER TABLE %1$s ENABLE ALWAYS TRIGGER guard_grant, ENABLE REPLICA TRIGGER guard_row', ours);
+	END LOOP;
+END $$;
+ALTER TABLE bifang.iceberg_namespace_properties ENABLE ALWAYS TRIGGER guard_row;
+
 -- The end -----------------------------------------------------------------------------------------
 
 -- This comes last, because it needs every table of the new version.

@@ -61,6 +61,9 @@ INSERT INTO calls VALUES
 	('"position"(regclass)', $$'rights.t'$$, '42501'),
 	('guard_deletes()', '', '42501'),
 	('guard_log()', '', '42501'),
+	('guard_write()', '', '42501'),
+	('check_preloading()', '', '39P01'),
+	('set_sequence(regprocedure,regclass,bigint,boolean)', $$'setval(regclass,bigint)', 'bifang.job_id_seq', 1, true$$, '42501'),
 	('guard_restore()', '', '42501'),
 	('merge_restore()', '', '42501'),
 	('on_restore()', '', '42501'),
@@ -118,7 +121,6 @@ INSERT INTO calls VALUES
 	-- For PostgreSQL to call: not as an event trigger is 39P01, and an option that names a file needs a right.
 	('fdw_handler()', '', 'no error'),
 	('fdw_validator(text[],oid)', $$'{location=/etc/passwd}', 'pg_foreign_table'::regclass$$, '42501'),
-	('is_current("any")', $$'rights.t'::regclass, 0::oid$$, '0A000'),
 	('is_listed(oid)', '0', 'no error'),
 	('is_sampled("any")', '1', '0A000'),
 	('relation_size(regprocedure,regclass,text)', $$'now()', 'rights.t', 'main'$$, '0A000'),

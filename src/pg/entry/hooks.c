@@ -20,13 +20,14 @@
 #include "pg/admin/hooks.h"
 #include "pg/catalog/partition_changes.h"
 #include "pg/catalog/point.h"
+#include "pg/catalog/write_guard.h"
 #include "pg/ddl/events.h"
 #include "pg/ddl/utility/utility.h"
 #include "pg/dml/hooks.h"
+#include "pg/facade/calls.h"
 #include "pg/facade/hints.h"
 #include "pg/facade/listing.h"
 #include "pg/facade/sample.h"
-#include "pg/facade/size_calls.h"
 #include "pg/ingest/hooks.h"
 #include "pg/query/hooks.h"
 #include "pg/scan/read/past.h"
@@ -46,6 +47,7 @@ static get_attavgwidth_hook_type next_average_width;
 static set_rel_pathlist_hook_type next_rel_paths;
 static set_join_pathlist_hook_type next_join_paths;
 static join_search_hook_type next_join_search;
+static ExecutorCheckPerms_hook_type next_privileges;
 static ExecutorStart_hook_type next_start;
 static ExecutorRun_hook_type next_run;
 static ExecutorFinish_hook_type next_finish;
@@ -87,7 +89,7 @@ on_plan(Query *query, BIFANG_PLAN_PARAMETERS)
 	stmt = bifang_plan_statement(query, &planner);
 	bifang_binding_keep(stmt, unplanned, options);
 	stmt->relationOids = list_concat(stmt->relationOids, partitions);
-	bifang_replace_size_calls(stmt);
+	bifang_replace_calls(stmt);
 	AtEOXact_GUC(true, level);
 	return stmt;
 }
@@ -198,6 +200,17 @@ on_join_search(PlannerInfo *root, int n_levels, List *rels)
 		PG_END_TRY();                                  \
 	} while (0)
 
+static bool
+on_privileges(BIFANG_PRIVILEGES_PARAMETERS)
+{
+	bifang_foreach (const BifangNeededPrivileges, p, needed)
+		if (!bifang_check_own_grant(p->relid,
+									OidIsValid(p->checkAsUser) ? p->checkAsUser : GetUserId(),
+									p->requiredPerms & ~ACL_SELECT, raises))
+			return false;
+	return next_privileges == NULL || next_privileges(BIFANG_PRIVILEGES_ARGUMENTS);
+}
+
 /* A cached plan must not change, so the query gets a copy. Returns the copy's memory, or NULL if
  * the plan stays. Vectors come first, because the node of a large change stands on their result. */
 static MemoryContext
@@ -298,7 +311,7 @@ run_utility(PlannedStmt *planned, const char *text, bool is_read_only,
 	bifang_utility_check_preloading(planned->utilityStmt);
 	bifang_dump_follow(planned);
 	if (IsA(planned->utilityStmt, CallStmt))
-		planned = bifang_replace_size_arguments(planned);
+		planned = bifang_replace_arguments(planned);
 	if (IsA(planned->utilityStmt, VacuumStmt))
 		translate = bifang_vacuum;
 	if (translate == NULL || IsBinaryUpgrade ||
@@ -322,6 +335,8 @@ on_object_access(ObjectAccessType access, Oid class, Oid object, int column, voi
 {
 	if (next_object_access != NULL)
 		next_object_access(access, class, object, column, arg);
+	if (access == OAT_FUNCTION_EXECUTE)
+		bifang_check_unreplaced(object);
 	if (access == OAT_DROP && class == RelationRelationId && column == 0 && bifang_ddl_has_begun())
 		bifang_capture_follow_drop(object);
 	bifang_partitions_note_access(access, class, object, column, arg);
@@ -358,6 +373,7 @@ bifang_install_hooks(void)
 	INSTALL(set_rel_pathlist_hook, next_rel_paths, on_rel_paths);
 	INSTALL(set_join_pathlist_hook, next_join_paths, on_join_paths);
 	INSTALL(join_search_hook, next_join_search, on_join_search);
+	INSTALL(ExecutorCheckPerms_hook, next_privileges, on_privileges);
 	INSTALL(ExecutorStart_hook, next_start, on_executor_start);
 	INSTALL(ExecutorRun_hook, next_run, on_executor_run);
 	INSTALL(ExecutorFinish_hook, next_finish, on_executor_finish);

@@ -6,6 +6,7 @@
 
 #include "postgres.h"
 
+#include "nodes/primnodes.h"
 #include "utils/rel.h"
 
 /* Marks the planner's call of bifang.is_sampled(). The parser gives it to no extension's function.
@@ -17,6 +18,13 @@
  * InvalidOid if the database lacks the function, or if the current role may not call it.
  */
 extern Oid bifang_facade_function(const char *name);
+/* Returns the argument by which a replacement knows the function that it stands for. */
+extern Const *bifang_function_constant(Oid function);
+/* Each pair tests for a kind of function, and replaces a call of it where it can (calls.h). */
+extern bool bifang_is_size_function(Oid function);
+extern void bifang_replace_size_call(FuncExpr *call);
+extern bool bifang_is_setval(Oid function);
+extern void bifang_replace_setval(FuncExpr *call);
 /* Returns the size of one of our tables. It needs no privilege, and a damaged table is no error. */
 extern int64 bifang_facade_bytes(Relation table);
 

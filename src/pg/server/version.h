@@ -176,9 +176,13 @@ bifang_entry_user(const Query *q, const RangeTblEntry *rte)
 #if PG_VERSION_NUM >= 160000
 typedef RTEPermissionInfo BifangNeededPrivileges;
 #define bifang_needed_privileges(stmt) ((stmt)->permInfos)
+#define BIFANG_PRIVILEGES_PARAMETERS List *tables, List *needed, bool raises
+#define BIFANG_PRIVILEGES_ARGUMENTS tables, needed, raises
 #else
 typedef RangeTblEntry BifangNeededPrivileges;
 #define bifang_needed_privileges(stmt) ((stmt)->rtable)
+#define BIFANG_PRIVILEGES_PARAMETERS List *needed, bool raises
+#define BIFANG_PRIVILEGES_ARGUMENTS needed, raises
 #endif
 
 static inline Oid

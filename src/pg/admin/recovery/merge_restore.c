@@ -15,6 +15,7 @@
 #include "pg/catalog/restoring.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/tables/ownership.h"
+#include "pg/catalog/write_guard.h"
 #include "pg/ddl/tables/renew.h"
 #include "pg/server/dump_script.h"
 #include "pg/server/lists.h"
@@ -131,6 +132,8 @@ bifang_merge_restore(PG_FUNCTION_ARGS)
 		ereport(ERROR, (errcode(ERRCODE_E_R_I_E_TRIGGER_PROTOCOL_VIOLATED),
 						errmsg("bifang.merge_restore() must be called as trigger")));
 	relid = RelationGetRelid(trigger->tg_relation);
+	if (TRIGGER_FIRED_FOR_ROW(trigger->tg_event) && relid == bifang_rows_relid("iceberg_tables"))
+		bifang_check_engine_row(trigger);
 	if (!bifang_dump_loads(relid))
 	{
 		if (TRIGGER_FIRED_FOR_ROW(trigger->tg_event) && relid == bifang_rows_relid("iceberg_tables"))

@@ -4,7 +4,10 @@
 #include "pg/catalog/tables/last_file.h"
 
 #include "pg/catalog/rows/mapper.h"
+#include "pg/catalog/tables/tables.h"
 #include "pg/server/encoding.h"
+#include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/remove.h"
 #include "store/uri.h"
 
@@ -44,6 +47,19 @@ bifang_last_file(const char *key)
 	if (memcmp(&seen.place, &row.place, sizeof row.place) != 0)
 		bifang_rows_refuse();
 	return row.path;
+}
+
+List *
+bifang_last_files(void)
+{
+	List *tables = NIL;
+
+	bifang_foreach (const Row, row,
+					bifang_fields_list(&fields, &(BifangLookup){.sees = BIFANG_SEES_LATEST}))
+		tables = lappend(tables, BIFANG_NEW(BifangLakeTable,
+											.uuid = strchr(row->key, '/') == NULL ? row->key : NULL,
+											.metadata_location = row->path));
+	return tables;
 }
 
 void

@@ -9,11 +9,15 @@
 
 #include "postgres.h"
 
+#include "nodes/pg_list.h"
+
 /*
  * Returns the path of a dropped table's last metadata file, or NULL if none is recorded. Raises if
  * the transaction's snapshot is older than the drop.
  */
 extern const char *bifang_last_file(const char *key);
+/* Returns all these tables (BifangLakeTable *), with only their metadata file and uuid. */
+extern List *bifang_last_files(void);
 /* Records the last metadata file of a dropped table. A NULL `path` deletes the record. */
 extern void bifang_last_file_set(const char *key, const char *path);
 

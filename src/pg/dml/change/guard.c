@@ -33,6 +33,7 @@
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/sizes.h"
 #include "pg/catalog/tables/tables.h"
+#include "pg/catalog/write_guard.h"
 #include "pg/dml/change/displaced_rows.h"
 #include "pg/dml/change/rollback.h"
 #include "pg/scan/read/taken.h"
@@ -313,6 +314,7 @@ bifang_guard_log(PG_FUNCTION_ARGS)
 		check_drop(&row);
 		return PointerGetDatum(NULL);
 	}
+	bifang_check_engine_row(data);
 	new_path = metadata_of(data, data->tg_newtuple);
 	previous = column_of(data, data->tg_newtuple, "previous_metadata_location");
 	/* Engines say what they build on; who sets the pointer by hand means it. */
