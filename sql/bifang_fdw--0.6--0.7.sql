@@ -46,6 +46,7 @@ CREATE EVENT TRIGGER bifang_check_preloading ON ddl_command_start
 	WHEN TAG IN ('CREATE TABLE', 'CREATE TABLE AS', 'ALTER TABLE', 'ALTER FOREIGN TABLE', 'CREATE INDEX', 'COMMENT')
 	EXECUTE FUNCTION bifang.check_preloading();
 ALTER EVENT TRIGGER bifang_check_preloading ENABLE ALWAYS;
+COMMENT ON EVENT TRIGGER bifang_check_preloading IS 'Calls bifang.check_preloading().';
 
 -- Owners of lake tables ---------------------------------------------------------------------------
 
@@ -106,15 +107,6 @@ FROM (
 ) t
 WHERE t.table_name IS NOT NULL AND (t.iceberg_type IS NULL OR t.iceberg_type = 'TABLE');
 
-CREATE OR REPLACE VIEW bifang.undelivered WITH (security_barrier) AS
-SELECT i.catalog_name, i.namespace, i.table_name, i.kind, i.made_at,
-	CASE WHEN pg_catalog.pg_has_role(i.role::oid, 'USAGE') THEN i.error END AS error
-FROM bifang.catalog_intent i
-WHERE i.catalog_name IN (SELECT u.catalog_name FROM bifang.usable_catalog u)
-	OR pg_catalog.pg_has_role(i.role::oid, 'USAGE')
-	OR i.table_id IN (SELECT t.table_id FROM bifang.bound_table t WHERE t.may_use)
-	OR pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE');
-
 -- Time travel -------------------------------------------------------------------------------------
 
 -- Mirrors -----------------------------------------------------------------------------------------
@@ -137,6 +129,198 @@ DELETE FROM bifang.engine_change WHERE kind <> 'h';
 COMMENT ON TABLE bifang.engine_change IS 'The foreign tables that left out a column which an engine has dropped. They get no new columns from engines.';
 
 -- Rights on the catalog tables and views ----------------------------------------------------------
+
+CREATE OR REPLACE VIEW bifang.bad_records WITH (security_barrier) AS
+SELECT t.foreign_table, b.topic, b.partition, b."offset", b.key, b.value, b.reason, b.skipped, b.ingested_at
+FROM bifang.bad_record b
+JOIN (
+	SELECT DISTINCT ON (f.table_id) f.table_id, f.foreign_table
+	FROM bifang.tables f
+	JOIN (
+		SELECT i.inhparent AS fed, i.inhrelid AS feed
+		FROM pg_catalog.pg_inherits i JOIN pg_catalog.pg_foreign_table t ON t.ftrelid = i.inhrelid
+		WHERE EXISTS (SELECT FROM pg_catalog.pg_options_to_table(t.ftoptions) WHERE CASE WHEN option_name = 'feeds_parent' THEN option_value::boolean END)
+		UNION ALL
+		SELECT target, topic FROM bifang.feed_statement
+	) p ON p.fed = f.foreign_table
+	JOIN pg_catalog.pg_class c ON c.oid = p.feed
+	WHERE pg_catalog.pg_has_role(c.relowner, 'USAGE') AND bifang.owns_lake_table(f.table_id)
+	ORDER BY f.table_id, f.foreign_table
+) t ON t.table_id = b.table_id;
+
+CREATE OR REPLACE VIEW bifang.jobs WITH (security_barrier) AS
+SELECT job_id, kind, table_namespace AS namespace, table_name, started_at, ended_at,
+	rows, files, bytes, snapshot_id,
+	CASE WHEN error IS NULL OR bifang.owns_lake_table(table_id)
+		OR (may_use AND NOT EXISTS (SELECT FROM bifang.iceberg_tables t WHERE t.table_id = j.table_id)) THEN error ELSE '(hidden)' END AS error,
+	failures, retry_at
+FROM (
+	SELECT j.*, (j.table_id IN (SELECT t.table_id FROM bifang.bound_table t WHERE t.may_use)
+		OR (j.catalog_name IN (SELECT u.catalog_name FROM bifang.usable_catalog u)
+			AND NOT EXISTS (SELECT FROM bifang.iceberg_tables t WHERE t.table_id = j.table_id))
+		OR (SELECT rolsuper FROM pg_catalog.pg_roles WHERE rolname = current_user)) AS may_use
+	FROM bifang.job j
+) j
+WHERE may_use OR pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE');
+
+CREATE OR REPLACE VIEW bifang.undelivered WITH (security_barrier) AS
+SELECT i.catalog_name, i.namespace, i.table_name, i.kind, i.made_at,
+	CASE WHEN bifang.owns_lake_table(i.table_id) OR (pg_catalog.pg_has_role(i.role::oid, 'USAGE')
+		AND NOT EXISTS (SELECT FROM bifang.iceberg_tables t WHERE t.table_id = i.table_id)) THEN i.error END AS error
+FROM bifang.catalog_intent i
+WHERE i.catalog_name IN (SELECT u.catalog_name FROM bifang.usable_catalog u)
+	OR pg_catalog.pg_has_role(i.role::oid, 'USAGE')
+	OR i.table_id IN (SELECT t.table_id FROM bifang.bound_table t WHERE t.may_use)
+	OR pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE');
+
+CREATE OR REPLACE VIEW bifang.mirrors WITH (security_barrier) AS
+SELECT m.target AS foreign_table, CASE WHEN m.is_local THEN m.source END AS source, m.slot_name, m.applied_lsn, m.applied_at,
+	CASE WHEN NOT m.is_local THEN coalesce(m.slot_status, 'missing')
+		WHEN s.slot_name IS NULL THEN 'missing' ELSE coalesce(s.wal_status, 'lost') END AS slot_status,
+	CASE WHEN NOT m.is_local THEN m.lag_bytes
+		WHEN s.restart_lsn IS NOT NULL THEN greatest(w.lsn - m.applied_lsn, 0)::bigint END AS lag_bytes,
+	CASE WHEN NOT m.is_local THEN m.wal_bytes
+		WHEN s.wal_status <> 'lost' THEN greatest(w.lsn - s.restart_lsn, 0)::bigint END AS wal_bytes,
+	m.target_schema, m.source_name, m.state,
+	CASE WHEN m.error IS NULL OR pg_catalog.pg_has_role(coalesce(m.owner, (SELECT relowner FROM pg_catalog.pg_class WHERE oid = m.target)), 'USAGE')
+		THEN m.error ELSE '(hidden)' END AS error,
+	m.verified_at
+FROM (
+	SELECT target, source, slot_name, applied_lsn, applied_at, true AS is_local, NULL AS slot_status, NULL::bigint AS lag_bytes,
+		NULL::bigint AS wal_bytes, NULL::regnamespace AS target_schema, source::text AS source_name,
+		CASE WHEN f.relid IS NOT NULL THEN 'stopped' WHEN leaves[2] = 0 THEN 'copying' ELSE 'following' END AS state, f.error, NULL::oid AS owner,
+		verified_at
+	FROM bifang.mirror LEFT JOIN (
+		SELECT b.relid, w.error, w.started_at
+		FROM bifang.work w JOIN bifang.bound_table b USING (table_id)
+		WHERE w.kind = 'ingest' AND w.failures > CASE WHEN w.ended_at IS NOT NULL THEN 0 WHEN w.error = 'it did not end' THEN 2 ELSE 1 END
+	) f ON f.relid = target AND f.started_at > applied_at
+	UNION ALL
+	SELECT nullif(t.target, 0)::regclass, t.source::regclass, s.slot_name,
+		nullif(CASE WHEN t.state > 0 THEN t.applied_lsn ELSE s.applied_lsn END, '0/0'),
+		CASE WHEN t.state > 0 THEN t.applied_at ELSE s.applied_at END, s.source_server = 0, s.slot_status,
+		s.lag_bytes + CASE WHEN t.state > 0 AND t.target <> 0 AND t.applied_lsn <> '0/0' THEN (s.applied_lsn - t.applied_lsn)::bigint ELSE 0 END, s.wal_bytes,
+		pg_catalog.to_regnamespace(pg_catalog.quote_ident(s.target_schema)),
+		pg_catalog.quote_ident(s.source_schema) || '.' || pg_catalog.quote_ident(t.source_name),
+		CASE WHEN t.state = 4 THEN 'dropped' WHEN t.state = 5 THEN 'left out' WHEN coalesce(s.error, t.error) IS NOT NULL THEN 'stopped'
+			WHEN s.digest IS NULL AND t.state IS NULL THEN 'starting' WHEN t.state = 1 THEN 'waiting'
+			WHEN t.state > 1 OR t.pending <> '{}' THEN 'copying' ELSE 'following' END,
+		CASE WHEN coalesce(t.state, 0) < 4 THEN coalesce(s.error, t.error) END, s.owner, t.verified_at
+	FROM bifang.schema_mirror s LEFT JOIN bifang.schema_mirror_table t USING (target_schema)
+) m
+CROSS JOIN (
+	SELECT CASE WHEN pg_catalog.pg_is_in_recovery() THEN pg_catalog.pg_last_wal_replay_lsn()
+		ELSE pg_catalog.pg_current_wal_lsn() END AS lsn
+) w
+CROSS JOIN LATERAL (SELECT pg_catalog.has_table_privilege(m.target, 'SELECT') OR pg_catalog.pg_has_role(m.owner, 'USAGE') AS may_read) r
+LEFT JOIN pg_catalog.pg_replication_slots s ON s.slot_name = m.slot_name AND s.database = pg_catalog.current_database()
+WHERE r.may_read OR pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE');
+
+CREATE OR REPLACE VIEW bifang.feeds WITH (security_barrier) AS
+SELECT f.foreign_table, f.feed, o.option_value AS topic, f.statement, f.author,
+	ARRAY(SELECT pg_catalog.split_part(word, '/', 1)::bigint FROM pg_catalog.string_to_table(s.offsets, ' ') word WHERE word LIKE '%/%') AS offsets,
+	coalesce(s.held, '{}') AS held_partitions,
+	CASE WHEN s.difference IS NULL THEN s.verified_at END AS verified_at
+FROM (
+	SELECT i.inhparent::regclass AS foreign_table, i.inhrelid::regclass AS feed, NULL::text AS statement, NULL::text AS author
+	FROM pg_catalog.pg_inherits i JOIN pg_catalog.pg_foreign_table t ON t.ftrelid = i.inhrelid
+	WHERE EXISTS (SELECT FROM pg_catalog.pg_options_to_table(t.ftoptions) WHERE CASE WHEN option_name = 'feeds_parent' THEN option_value::boolean END)
+	UNION ALL
+	SELECT target, topic, CASE WHEN pg_catalog.pg_has_role(c.relowner, 'USAGE') THEN statement ELSE '(hidden)' END,
+		nullif(pg_catalog.regexp_replace(author, '^[0-9]+/[0-9]+/', ''), '')
+	FROM bifang.feed_statement JOIN pg_catalog.pg_class c ON c.oid = target
+) f
+JOIN pg_catalog.pg_foreign_table t ON t.ftrelid = f.feed
+JOIN pg_catalog.pg_options_to_table(t.ftoptions) o ON o.option_name = 'topic'
+JOIN bifang.bound_table b ON b.relid = f.foreign_table
+LEFT JOIN bifang.feed_state s ON s.table_id = b.table_id AND s.topic = o.option_value
+WHERE pg_catalog.has_table_privilege(f.foreign_table, 'SELECT') OR pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE');
+
+CREATE OR REPLACE VIEW bifang.lag WITH (security_barrier) AS
+SELECT t.namespace,
+	t.table_name,
+	t.foreign_table,
+	l.live_rows,
+	l.live_bytes,
+	l.tail_rows,
+	l.tail_bytes,
+	l.open_ledgers,
+	l.closed_ledgers,
+	l.closed_bytes,
+	l.uncommitted_rows,
+	l.uncommitted_bytes,
+	l.uncommitted_since,
+	pg_catalog.clock_timestamp() - l.uncommitted_since AS age,
+	l.topic_offsets,
+	l.beyond,
+	coalesce(w.failing, 'ingest: ' || coalesce(m.error, t.uncopied)) AS failing,
+	w.retry_at,
+	coalesce(l.problem, nullif(pg_catalog.concat_ws(E'\n', d.message || '. ' || d.hint, c.problem), ''), 'the table has no mirror: ' || t.uncopied) AS problem,
+	l.unpublished_rows,
+	pg_catalog.clock_timestamp() - l.unpublished_since AS unpublished_age,
+	l.worker,
+	CASE WHEN t.watched IS NOT NULL THEN
+		(SELECT pg_catalog.count(*) FROM bifang.bad_record r WHERE r.table_id = t.table_id) END AS bad_records,
+	pg_catalog.clock_timestamp() - m.applied_at AS mirror_age,
+	m.lag_bytes AS mirror_lag_bytes,
+	m.wal_bytes AS mirror_wal_bytes,
+	n.warnings,
+	n.warned_at,
+	CASE WHEN l.worker = 'not running' OR l.problem IS NOT NULL OR l.outage_since IS NOT NULL OR w.fails OR coalesce(m.error, t.uncopied) IS NOT NULL THEN 'stopped'
+		WHEN l.overdue AND w.failing IS NOT NULL THEN 'starved'
+		WHEN l.overdue OR l.beyond IS NOT NULL OR u.is_late OR t.table_id = 0 THEN 'overdue'
+		ELSE coalesce(nullif(d.alert, 'embedded'), c.alert, d.alert) END AS alert,
+	l.outage_since,
+	c.age AS consumer_age
+FROM (
+	(SELECT DISTINCT ON (b.table_id) b.table_id, b.namespace, b.table_name, b.relid AS foreign_table, bifang.owns_lake_table(b.table_id) AS is_owned,
+		CASE WHEN pg_catalog.has_table_privilege(b.relid, 'SELECT') OR pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE') THEN b.relid END AS watched,
+		NULL::text AS uncopied
+	FROM bifang.bound_table b
+	WHERE b.may_use OR pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE')
+	ORDER BY b.table_id, pg_catalog.has_table_privilege(b.relid, 'SELECT') DESC NULLS LAST, b.relid)
+	UNION ALL
+	-- A source whose first copy fails has no lake table.
+	SELECT -1, c.target_schema::text::varchar(255), coalesce(c.source_name, '*')::varchar(255), NULL, false, NULL, c.error
+	FROM bifang.mirrors c WHERE c.foreign_table IS NULL AND c.error IS NOT NULL
+	UNION ALL
+	-- The database has a row while something fails that belongs to no table.
+	SELECT 0, NULL::varchar(255), NULL::varchar(255), NULL, (SELECT rolsuper FROM pg_catalog.pg_roles WHERE rolname = current_user), NULL, NULL
+	WHERE pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE')
+		AND (EXISTS (SELECT FROM bifang.work f WHERE f.table_id = 0 AND f.failures > CASE WHEN f.ended_at IS NOT NULL THEN 0 WHEN f.error = 'it did not end' THEN 2 ELSE 1 END)
+			OR EXISTS (SELECT FROM bifang.catalog_intent i WHERE i.error IS NOT NULL
+				AND NOT EXISTS (SELECT FROM bifang.iceberg_tables k WHERE k.table_id = i.table_id)))
+) t
+LEFT JOIN LATERAL bifang.lag_row(t.watched) l ON true
+LEFT JOIN LATERAL bifang.lag_danger(t.watched) d ON true
+LEFT JOIN LATERAL (
+	SELECT pg_catalog.max(k.age) AS age, pg_catalog.string_agg(k.problem, E'\n') AS problem, pg_catalog.max(k.alert) AS alert
+	FROM bifang.lag_consumers(t.watched) k WHERE EXISTS (SELECT FROM bifang.consumer e WHERE e.table_id = t.table_id)
+) c ON true
+LEFT JOIN LATERAL (
+	SELECT pg_catalog.string_agg(f.kind || ': ' || CASE WHEN t.is_owned OR f.failures = 0 THEN f.error ELSE '(hidden)' END, '; ' ORDER BY f.kind) AS failing,
+		pg_catalog.min(f.retry_at) AS retry_at, pg_catalog.bool_or(f.failures > 0) AS fails
+	FROM bifang.work f
+	-- A run counts as a failure until it ends. One earlier run that did not end may have met a restart.
+	WHERE f.table_id = t.table_id
+		AND (f.failures > CASE WHEN f.ended_at IS NOT NULL THEN 0 WHEN f.error = 'it did not end' THEN 2 ELSE 1 END
+			OR (f.ended_at IS NOT NULL AND f.error IS NOT NULL AND l.unpublished_rows > 0))
+) w ON true
+LEFT JOIN LATERAL (
+	SELECT pg_catalog.bool_or(i.error IS NOT NULL) AS is_late FROM bifang.catalog_intent i WHERE i.table_id = t.table_id
+) u ON true
+LEFT JOIN bifang.mirrors m ON m.foreign_table = t.watched
+LEFT JOIN LATERAL (
+	SELECT pg_catalog.string_agg(CASE WHEN NOT t.is_owned THEN '(hidden)' ELSE pg_catalog.concat_ws('. ', g.message, g.hint) END,
+			E'\n' ORDER BY g.warned_at DESC) AS warnings,
+		pg_catalog.max(g.warned_at) AS warned_at
+	FROM bifang.warning g WHERE g.table_id = t.table_id AND t.watched IS NOT NULL
+) n ON true;
+
+COMMENT ON VIEW bifang.bad_records IS
+	'Records that bifang.ingest() skipped or stored with NULLs, with their bytes and the reason. Only a role that owns the fed table and its feed sees them.';
+COMMENT ON COLUMN bifang.undelivered.error IS 'The last error. Only the table''s owner sees it, or after a drop the role that made the change.';
+COMMENT ON COLUMN bifang.leases.warehouse IS 'The warehouse. Only members of pg_read_server_files see it.';
 
 CREATE FUNCTION bifang.set_sequence(original regprocedure, sequence regclass, value bigint, is_called boolean) RETURNS bigint
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_set_sequence';

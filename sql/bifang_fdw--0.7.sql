@@ -147,7 +147,7 @@ GRANT EXECUTE ON FUNCTION bifang.lease_rows() TO pg_read_all_stats;
 
 CREATE VIEW bifang.leases WITH (security_barrier) AS SELECT * FROM bifang.lease_rows();
 COMMENT ON VIEW bifang.leases IS 'Whether this server owns its warehouses.';
-COMMENT ON COLUMN bifang.leases.warehouse IS 'The warehouse.';
+COMMENT ON COLUMN bifang.leases.warehouse IS 'The warehouse. Only members of pg_read_server_files see it.';
 COMMENT ON COLUMN bifang.leases.state IS 'One of held, waiting (after a promotion), copy, lost and standby.';
 COMMENT ON COLUMN bifang.leases.since IS 'When the state began.';
 COMMENT ON COLUMN bifang.leases.term IS 'How often the lease has been taken over.';
@@ -1098,13 +1098,19 @@ FROM bifang.bad_record b
 JOIN (
 	SELECT DISTINCT ON (f.table_id) f.table_id, f.foreign_table
 	FROM bifang.tables f
-	JOIN pg_catalog.pg_class c ON c.oid = f.foreign_table
-	WHERE pg_catalog.pg_has_role(c.relowner, 'USAGE')
-		AND (EXISTS (SELECT FROM pg_catalog.pg_inherits i WHERE i.inhparent = c.oid) OR c.oid IN (SELECT target FROM bifang.feed_statement))
+	JOIN (
+		SELECT i.inhparent AS fed, i.inhrelid AS feed
+		FROM pg_catalog.pg_inherits i JOIN pg_catalog.pg_foreign_table t ON t.ftrelid = i.inhrelid
+		WHERE EXISTS (SELECT FROM pg_catalog.pg_options_to_table(t.ftoptions) WHERE CASE WHEN option_name = 'feeds_parent' THEN option_value::boolean END)
+		UNION ALL
+		SELECT target, topic FROM bifang.feed_statement
+	) p ON p.fed = f.foreign_table
+	JOIN pg_catalog.pg_class c ON c.oid = p.feed
+	WHERE pg_catalog.pg_has_role(c.relowner, 'USAGE') AND bifang.owns_lake_table(f.table_id)
 	ORDER BY f.table_id, f.foreign_table
 ) t ON t.table_id = b.table_id;
 COMMENT ON VIEW bifang.bad_records IS
-	'Records that bifang.ingest() skipped or stored with NULLs, with their bytes and the reason. Only the owner of the fed table sees them.';
+	'Records that bifang.ingest() skipped or stored with NULLs, with their bytes and the reason. Only a role that owns the fed table and its feed sees them.';
 COMMENT ON COLUMN bifang.bad_records.foreign_table IS 'The table that the topic feeds.';
 COMMENT ON COLUMN bifang.bad_records.topic IS 'The position of the record.';
 COMMENT ON COLUMN bifang.bad_records.partition IS 'The position of the record.';
@@ -1118,7 +1124,10 @@ GRANT SELECT ON bifang.bad_records TO PUBLIC;
 
 CREATE VIEW bifang.jobs WITH (security_barrier) AS
 SELECT job_id, kind, table_namespace AS namespace, table_name, started_at, ended_at,
-	rows, files, bytes, snapshot_id, CASE WHEN may_use OR error IS NULL THEN error ELSE '(hidden)' END AS error, failures, retry_at
+	rows, files, bytes, snapshot_id,
+	CASE WHEN error IS NULL OR bifang.owns_lake_table(table_id)
+		OR (may_use AND NOT EXISTS (SELECT FROM bifang.iceberg_tables t WHERE t.table_id = j.table_id)) THEN error ELSE '(hidden)' END AS error,
+	failures, retry_at
 FROM (
 	SELECT j.*, (j.table_id IN (SELECT t.table_id FROM bifang.bound_table t WHERE t.may_use)
 		OR (j.catalog_name IN (SELECT u.catalog_name FROM bifang.usable_catalog u)
@@ -1830,6 +1839,7 @@ CREATE EVENT TRIGGER bifang_check_preloading ON ddl_command_start
 	WHEN TAG IN ('CREATE TABLE', 'CREATE TABLE AS', 'ALTER TABLE', 'ALTER FOREIGN TABLE', 'CREATE INDEX', 'COMMENT')
 	EXECUTE FUNCTION bifang.check_preloading();
 ALTER EVENT TRIGGER bifang_check_preloading ENABLE ALWAYS;
+COMMENT ON EVENT TRIGGER bifang_check_preloading IS 'Calls bifang.check_preloading().';
 
 CREATE FUNCTION bifang.show_typed_tag() RETURNS event_trigger
 	LANGUAGE C AS 'MODULE_PATHNAME', 'bifang_show_typed_tag';
@@ -1888,10 +1898,11 @@ REVOKE ALL ON SEQUENCE bifang.catalog_intent_id_seq FROM PUBLIC;
 SELECT pg_catalog.pg_extension_config_dump('bifang.catalog_intent', '');
 SELECT pg_catalog.pg_extension_config_dump('bifang.catalog_intent_id_seq', '');
 
--- An error can name files and snapshots, so only the role whose change it is sees it.
+-- An error can name files and snapshots, so only the table's owner sees it.
 CREATE VIEW bifang.undelivered WITH (security_barrier) AS
 SELECT i.catalog_name, i.namespace, i.table_name, i.kind, i.made_at,
-	CASE WHEN pg_catalog.pg_has_role(i.role::oid, 'USAGE') THEN i.error END AS error
+	CASE WHEN bifang.owns_lake_table(i.table_id) OR (pg_catalog.pg_has_role(i.role::oid, 'USAGE')
+		AND NOT EXISTS (SELECT FROM bifang.iceberg_tables t WHERE t.table_id = i.table_id)) THEN i.error END AS error
 FROM bifang.catalog_intent i
 WHERE i.catalog_name IN (SELECT u.catalog_name FROM bifang.usable_catalog u)
 	OR pg_catalog.pg_has_role(i.role::oid, 'USAGE')
@@ -1904,7 +1915,7 @@ COMMENT ON COLUMN bifang.undelivered.namespace IS 'The lake table.';
 COMMENT ON COLUMN bifang.undelivered.table_name IS 'The lake table.';
 COMMENT ON COLUMN bifang.undelivered.kind IS 'A commit, rename, drop or purge.';
 COMMENT ON COLUMN bifang.undelivered.made_at IS 'When the change was made.';
-COMMENT ON COLUMN bifang.undelivered.error IS 'The last error. Only the role that made the change sees it.';
+COMMENT ON COLUMN bifang.undelivered.error IS 'The last error. Only the table''s owner sees it, or after a drop the role that made the change.';
 GRANT SELECT ON bifang.undelivered TO PUBLIC;
 
 -- Consumers ---------------------------------------------------------------------------------------
@@ -1978,7 +1989,9 @@ SELECT m.target AS foreign_table, CASE WHEN m.is_local THEN m.source END AS sour
 		WHEN s.restart_lsn IS NOT NULL THEN greatest(w.lsn - m.applied_lsn, 0)::bigint END AS lag_bytes,
 	CASE WHEN NOT m.is_local THEN m.wal_bytes
 		WHEN s.wal_status <> 'lost' THEN greatest(w.lsn - s.restart_lsn, 0)::bigint END AS wal_bytes,
-	m.target_schema, m.source_name, m.state, CASE WHEN r.may_read OR m.error IS NULL THEN m.error ELSE '(hidden)' END AS error,
+	m.target_schema, m.source_name, m.state,
+	CASE WHEN m.error IS NULL OR pg_catalog.pg_has_role(coalesce(m.owner, (SELECT relowner FROM pg_catalog.pg_class WHERE oid = m.target)), 'USAGE')
+		THEN m.error ELSE '(hidden)' END AS error,
 	m.verified_at
 FROM (
 	SELECT target, source, slot_name, applied_lsn, applied_at, true AS is_local, NULL AS slot_status, NULL::bigint AS lag_bytes,
@@ -2052,7 +2065,8 @@ FROM (
 	FROM pg_catalog.pg_inherits i JOIN pg_catalog.pg_foreign_table t ON t.ftrelid = i.inhrelid
 	WHERE EXISTS (SELECT FROM pg_catalog.pg_options_to_table(t.ftoptions) WHERE CASE WHEN option_name = 'feeds_parent' THEN option_value::boolean END)
 	UNION ALL
-	SELECT target, topic, CASE WHEN pg_catalog.pg_has_role(c.relowner, 'USAGE') THEN statement ELSE '(hidden)' END, author
+	SELECT target, topic, CASE WHEN pg_catalog.pg_has_role(c.relowner, 'USAGE') THEN statement ELSE '(hidden)' END,
+		nullif(pg_catalog.regexp_replace(author, '^[0-9]+/[0-9]+/', ''), '')
 	FROM bifang.feed_statement JOIN pg_catalog.pg_class c ON c.oid = target
 ) f
 JOIN pg_catalog.pg_foreign_table t ON t.ftrelid = f.feed
@@ -2108,8 +2122,7 @@ SELECT t.namespace,
 	l.outage_since,
 	c.age AS consumer_age
 FROM (
-	(SELECT DISTINCT ON (b.table_id) b.table_id, b.namespace, b.table_name, b.relid AS foreign_table, b.may_use,
-		CASE WHEN pg_catalog.has_table_privilege(b.relid, 'SELECT') THEN b.relid END AS readable,
+	(SELECT DISTINCT ON (b.table_id) b.table_id, b.namespace, b.table_name, b.relid AS foreign_table, bifang.owns_lake_table(b.table_id) AS is_owned,
 		CASE WHEN pg_catalog.has_table_privilege(b.relid, 'SELECT') OR pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE') THEN b.relid END AS watched,
 		NULL::text AS uncopied
 	FROM bifang.bound_table b
@@ -2117,11 +2130,11 @@ FROM (
 	ORDER BY b.table_id, pg_catalog.has_table_privilege(b.relid, 'SELECT') DESC NULLS LAST, b.relid)
 	UNION ALL
 	-- A source whose first copy fails has no lake table.
-	SELECT -1, c.target_schema::text::varchar(255), coalesce(c.source_name, '*')::varchar(255), NULL, false, NULL, NULL, c.error
+	SELECT -1, c.target_schema::text::varchar(255), coalesce(c.source_name, '*')::varchar(255), NULL, false, NULL, c.error
 	FROM bifang.mirrors c WHERE c.foreign_table IS NULL AND c.error IS NOT NULL
 	UNION ALL
 	-- The database has a row while something fails that belongs to no table.
-	SELECT 0, NULL::varchar(255), NULL::varchar(255), NULL, (SELECT rolsuper FROM pg_catalog.pg_roles WHERE rolname = current_user), NULL, NULL, NULL
+	SELECT 0, NULL::varchar(255), NULL::varchar(255), NULL, (SELECT rolsuper FROM pg_catalog.pg_roles WHERE rolname = current_user), NULL, NULL
 	WHERE pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE')
 		AND (EXISTS (SELECT FROM bifang.work f WHERE f.table_id = 0 AND f.failures > CASE WHEN f.ended_at IS NOT NULL THEN 0 WHEN f.error = 'it did not end' THEN 2 ELSE 1 END)
 			OR EXISTS (SELECT FROM bifang.catalog_intent i WHERE i.error IS NOT NULL
@@ -2134,7 +2147,7 @@ LEFT JOIN LATERAL (
 	FROM bifang.lag_consumers(t.watched) k WHERE EXISTS (SELECT FROM bifang.consumer e WHERE e.table_id = t.table_id)
 ) c ON true
 LEFT JOIN LATERAL (
-	SELECT pg_catalog.string_agg(f.kind || ': ' || CASE WHEN t.may_use OR f.failures = 0 THEN f.error ELSE '(hidden)' END, '; ' ORDER BY f.kind) AS failing,
+	SELECT pg_catalog.string_agg(f.kind || ': ' || CASE WHEN t.is_owned OR f.failures = 0 THEN f.error ELSE '(hidden)' END, '; ' ORDER BY f.kind) AS failing,
 		pg_catalog.min(f.retry_at) AS retry_at, pg_catalog.bool_or(f.failures > 0) AS fails
 	FROM bifang.work f
 	-- A run counts as a failure until it ends. One earlier run that did not end may have met a restart.
@@ -2147,7 +2160,7 @@ LEFT JOIN LATERAL (
 ) u ON true
 LEFT JOIN bifang.mirrors m ON m.foreign_table = t.watched
 LEFT JOIN LATERAL (
-	SELECT pg_catalog.string_agg(CASE WHEN t.readable IS NULL THEN '(hidden)' ELSE pg_catalog.concat_ws('. ', g.message, g.hint) END,
+	SELECT pg_catalog.string_agg(CASE WHEN NOT t.is_owned THEN '(hidden)' ELSE pg_catalog.concat_ws('. ', g.message, g.hint) END,
 			E'\n' ORDER BY g.warned_at DESC) AS warnings,
 		pg_catalog.max(g.warned_at) AS warned_at
 	FROM bifang.warning g WHERE g.table_id = t.table_id AND t.watched IS NOT NULL

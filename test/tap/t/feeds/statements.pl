@@ -106,7 +106,7 @@ ok($node->poll_query_until('postgres', q{SELECT (SELECT sum(q) FROM d) = 100 AND
 feed('d', 'INSERT INTO d SELECT 60 / nullif(id, 0) FROM d_topic');
 ok($node->poll_query_until('postgres', q{SELECT (SELECT sum(q) FROM d) = 120 AND alert IS NULL FROM bifang.lag WHERE table_name = 'd'}), 'until the statement is replaced');
 
-sql('CREATE ROLE heir; ALTER TABLE w_topic OWNER TO heir; DROP OWNED BY author; DROP ROLE author');
+sql('CREATE ROLE heir; ALTER TABLE public.w_topic OWNER TO heir; DROP OWNED BY author; DROP ROLE author');
 ok($node->poll_query_until('postgres', q{SELECT alert = 'stopped' AND failing ~ 'its author' FROM bifang.lag WHERE table_name = 'w'}), 'a feed whose author is gone has an alert');
 
 my $dump = PostgreSQL::Test::Utils::tempdir() . '/dump.sql';
