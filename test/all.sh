@@ -154,7 +154,7 @@ tap() {
 # --quick leaves out the longest files, which other suites run on the default server.
 sql() {
 	local files=(dml/row_locks queries/{answers,vectors,joins,reruns,run_constants,written_order} mirrors/{single,migrations,source,standby}
-		sql/new_sql upgrade/{old_options,versions} feeds/unenforced worker/monitoring security/authors)
+		sql/new_sql upgrade/{old_options,versions} feeds/unenforced worker/monitoring security/{authors,everything,catalog_writes})
 	case ${1:-} in
 		"") files+=(queries/{repeats,stacks,correlated} mirrors/types worker/{pool,pool_faults}) ;;
 		--quick) ;;
