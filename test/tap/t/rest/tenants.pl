@@ -61,7 +61,7 @@ sub table_routes
 	my ($role, $name) = @_;
 	my $at = at($name);
 	my %statuses = map { $_ => 1 } (map { ask($role, $_, $at) } qw(loadTable tableExists loadCredentials)), ask($role, updateTable => $at, $change),
-	  ask($role, commitTransaction => {}, { 'table-changes' => [ { %{$change}, identifier => at($name, 'name') } ] }), move($role, $name, "${name}_moved"),
+	  ask($role, commitTransaction => {}, { 'table-changes' => [ { identifier => at($name, 'name'), %{$change} } ] }), move($role, $name, "${name}_moved"),
 	  ask($role, registerTable => $at, { 'metadata-location' => '/none.json', overwrite => \1 }), drop($role, $name);
 
 	return join q{ }, (sort keys %statuses), grep { $_ eq $at->{table} } split q{ }, listed($role, listTables => $at->{namespace}[0]);
