@@ -258,7 +258,7 @@ warn_of_lost_comment(Oid typid, Oid owner)
 	if (type_is_enum(typid) && !bifang_enum_is_copy(typid, owner) &&
 		bifang_columns_of_type(typid, bifang_is_mirror) != NIL)
 		ereport(WARNING,
-				(errmsg("mirrors leave enum %s, which lacks the owner or the comment of a copy",
+				(errmsg("mirrors leave enum %s, which lacks the comment or the owner of a copy",
 						format_type_be(typid)),
 				 errhint("The mirrors of dropped tables keep it, and get no renamed labels.")));
 }
