@@ -44,7 +44,7 @@ ours("ALTER FOREIGN TABLE g OPTIONS (ADD table_location '$warehouse/g')");
 is($peer->metadata('g')->{location}, "file://$warehouse/g", '... which ALTER delivers');
 is(ours(q{SELECT (bifang.flush('g')).rows}) . theirs(q{CREATE FOREIGN TABLE g (i int) SERVER cat OPTIONS (table 'g'); TABLE g}), '11', '... with the rows that were inserted meanwhile');
 said('CREATE FOREIGN TABLE h (i int) SERVER cat');
-ours("DROP FOREIGN TABLE h; CREATE FOREIGN TABLE h (i int) SERVER cat OPTIONS (table_location '$warehouse/h')");
+ours("DROP FOREIGN TABLE h; CREATE FOREIGN TABLE h (i int) SERVER cat OPTIONS (table 'h', table_location '$warehouse/h')");
 is($peer->metadata('h')->{location}, "file://$warehouse/h", '... as does a new foreign table');
 $peer->modes;
 $peer->faults('^POST.*tables$ => refuse 403');

@@ -84,7 +84,7 @@ like(sql(q{SELECT * FROM bifang.check('t')}), qr/^error\|ledger \d+\|deleted row
 
 # Elsewhere the numbers of ledgers begin anew.
 my $fresh = "CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse '$dir/shared');";
-my $insert = 'CREATE FOREIGN TABLE t (i int) SERVER lake; INSERT INTO t VALUES (1);';
+my $insert = q{CREATE FOREIGN TABLE t (i int) SERVER lake OPTIONS (table 't'); INSERT INTO t VALUES (1);};
 sql('CREATE DATABASE here; CREATE DATABASE there');
 $location = $node->safe_psql('here', "$fresh $insert DELETE FROM t; SELECT metadata_location FROM bifang.tables; SELECT FROM bifang.drop_table('lake', 'public', 't')") =~ s{/metadata/.*}{}r;
 is($node->safe_psql('there', "$fresh SELECT FROM bifang.register_table('lake', 'public', 't', '$location'); $insert $left"), '{1}', 'a vector deletes nothing of a new ledger');

@@ -12,7 +12,7 @@ sub sql { my ($sql) = @_; return $node->safe_psql('postgres', $sql); }
 sub becomes { my ($sql) = @_; return $node->poll_query_until('postgres', $sql) || BAIL_OUT("never true: $sql"); }
 sub published { return becomes(q{SELECT unpublished_rows = 0 FROM bifang.lag WHERE table_name = 'jobs'}); }
 
-sql(q{CREATE FOREIGN TABLE jobs (id int, who int) SERVER lake OPTIONS (worker 'off', partition_by 'bucket(3, id)');
+sql(q{ALTER SERVER lake OPTIONS (ADD worker 'off'); CREATE FOREIGN TABLE jobs (id int, who int) SERVER lake OPTIONS (partition_by 'bucket(3, id)');
 	INSERT INTO jobs SELECT generate_series(1, 200)});
 my $holder = $node->background_psql('postgres');
 my $unlocked = 'SELECT count(*), min(id) FROM (SELECT id FROM jobs FOR %s SKIP LOCKED) j';
@@ -20,7 +20,7 @@ my $unlocked = 'SELECT count(*), min(id) FROM (SELECT id FROM jobs FOR %s SKIP L
 # The cursor stays open after its last row, as a driver's portal does with the extended protocol.
 $holder->query_safe(q{BEGIN; SELECT FROM jobs WHERE id <= 10 FOR UPDATE;
 	DECLARE shared CURSOR FOR SELECT FROM jobs WHERE id <= 30 FOR SHARE; MOVE 20 shared; MOVE 20 shared});
-sql(q{CREATE FOREIGN TABLE jobs_too (id int, who int) SERVER lake OPTIONS ("table" 'jobs', worker 'on')});
+sql(q{ALTER SERVER lake OPTIONS (DROP worker)});
 published();
 is(sql(sprintf $unlocked, 'UPDATE'), '170|31', 'the worker has moved the rows beside their locks, which still hold');
 is(sql(sprintf $unlocked, 'SHARE'), '190|11', '... each in its own mode');

@@ -16,7 +16,7 @@ sql("CREATE FOREIGN TABLE v (id int, doc $variant) SERVER lake; INSERT INTO v VA
 for my $type (qw(text json))
 {
 	sql(qq{CREATE FOREIGN TABLE as_$type (id int, doc $type) SERVER lake OPTIONS ("table" 'v')});
-	like(said("INSERT INTO as_$type VALUES (2, '2')"), qr/cannot be written.*HINT:  Declare it as jsonb/s, "$type would not keep its text");
+	like(said('BEGIN;' . hand_over('v', "as_$type") . "INSERT INTO as_$type VALUES (2, '2')"), qr/cannot be written.*HINT:  Declare it as jsonb/s, "$type would not keep its text");
 	is(sql("SELECT doc FROM as_$type WHERE id = 1"), '[1]', '... but can be read');
 }
 

@@ -45,6 +45,9 @@ for ([ 'b', "unshare_catalog('lake', 'guest')", 'belongs to server "lake"' ], [ 
 	my ($table, $call, $error) = @$_;
 	my $insert = "INSERT INTO $table VALUES (1);\n";
 
+	sql(q{SELECT bifang.share_catalog('guest', 'lake');}) if $call =~ /^drop/;
+	sql(q{SELECT bifang.share_catalog('lake', 'guest');}) if $call =~ /^adopt/;
+	sql(hand_over($table eq 'a' ? ('b', 'a') : ('a', 'b')));
 	like(said($insert x 3 . other("SELECT bifang.$call") . $insert), qr/\A[^\n]*:5: ERROR: .*$error/, "no insert after $call");
 }
 

@@ -9,7 +9,7 @@ my $node = new_lake('retention_input', fsync => 'off', autovacuum => 'off', time
 	'bifang.worker_naptime' => '1s', 'bifang.worker_freshness' => '1s');
 
 sub sql { my ($sql) = @_; return $node->safe_psql('postgres', $sql); }
-sub create { my ($name, $age) = @_; return "CREATE FOREIGN TABLE $name (ts timestamp, id int) SERVER lake OPTIONS (retention '$age', retention_column 'ts')"; }
+sub create { my ($name, $age) = @_; return "CREATE FOREIGN TABLE $name (ts timestamp, id int) SERVER lake OPTIONS (table '$name', retention '$age', retention_column 'ts')"; }
 sub sqlstate { my ($sql) = @_; return (outcome($node, "\\set VERBOSITY sqlstate\nBEGIN; $sql"))[2] =~ /ERROR:\s+(\w+)/x ? $1 : 'accepted'; }
 
 sql(create('aged', '1 day'));

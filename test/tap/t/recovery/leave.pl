@@ -156,14 +156,14 @@ for my $second ('which lives', 'which is gone')
 {
 	first("DROP EXTENSION bifang_fdw CASCADE; $made");
 	(undef, undef, $err) = outcome_in('first', q{SELECT * FROM bifang.recover('lake')});
-	first('CREATE FOREIGN TABLE IF NOT EXISTS c (w text, i int) SERVER lake');
+	first('CREATE FOREIGN TABLE IF NOT EXISTS c () SERVER lake');
 	is(first(q{SELECT string_agg(w || n, ' ' ORDER BY w) FROM (SELECT w, count(*) AS n FROM c GROUP BY w) x}), 'both10 first3',
 		"recovered beside a copy $second: its own rows and no others");
 	$second =~ /lives/ ? unlike($err, qr/is not recovered/, 'nothing to say of it') : like($err, qr/NOTICE: .*_copies.\w+" is not recovered/, 'what is not taken is told');
 	first('SELECT bifang.adopt()');
 	next if $second =~ /gone/;
 	is($node->safe_psql('second', 'SELECT count(*) FROM c'), '15', 'the copy has its own');
-	$node->safe_psql('second', "DROP EXTENSION bifang_fdw CASCADE; $made; SELECT bifang.recover('lake', force => true); CREATE FOREIGN TABLE c (w text, i int) SERVER lake");
+	$node->safe_psql('second', "DROP EXTENSION bifang_fdw CASCADE; $made; SELECT bifang.recover('lake', force => true); CREATE FOREIGN TABLE c () SERVER lake");
 	is($node->safe_psql('second', q{SELECT count(*) FROM c WHERE w = 'second'}), '5', 'and recovers them from its own directory');
 	$node->safe_psql('template1', 'DROP DATABASE second');
 }

@@ -193,7 +193,7 @@ for my $view (qw(tables ledgers jobs))
 		SELECT count(*) > 0 FROM bifang.$view WHERE pg_temp.leak(table_name)")), 't', "$view: a function sees no other rows");
 }
 in('GRANT USAGE ON FOREIGN SERVER renamed TO analyst');
-is(in(as('analyst', 'SELECT string_agg(DISTINCT table_name, \',\' ORDER BY table_name) FROM bifang.ledgers')), 'another,secret', 'USAGE on the server shows all of it');
+is(in(as('analyst', 'SELECT string_agg(DISTINCT table_name, \',\' ORDER BY table_name) FROM bifang.ledgers')), 'secret', 'USAGE on the server shows no more');
 
 # Dropped and made again: nobody's tables, until a superuser says whose they are.
 my ($code, $said, $notice) = outcome($node, 'DROP SERVER renamed CASCADE');
@@ -206,7 +206,7 @@ for my $role (qw(owner postgres))
 }
 like(failure(as('owner', "SELECT bifang.adopt_catalog('own', 'own')")), qr/permission denied for a catalog that belongs to no server/, "a superuser's word");
 in("SELECT bifang.adopt_catalog('own', 'own')");
-in(as('owner', 'CREATE FOREIGN TABLE secret (i int) SERVER own'));
+in(as('owner', 'CREATE FOREIGN TABLE secret () SERVER own'));
 is(in(as('owner', 'SELECT count(*), sum(i) FROM secret')), '11|155', 'adopted: all rows');
 in(as('owner', 'CREATE SERVER next FOREIGN DATA WRAPPER bifang_fdw OPTIONS (catalog_name \'own\')'));
 in(as('owner', "SELECT bifang.adopt_catalog('own', 'next')"));
@@ -223,7 +223,7 @@ in('GRANT pg_read_server_files TO mallory');
 like(failure(as('mallory', "SELECT bifang.register_table('next', 'x', 'x', '$gone')")), qr/tables of catalog "own" belong to no server/, 'ledgers that a table left are no free catalog');
 in(as('mallory', 'ALTER SERVER next OPTIONS (SET catalog_name \'mallorys\')'));
 like(failure(as('mallory', "SELECT bifang.register_table('next', 'x', 'x', '$gone')")), qr/rows of table x\.x are in ledgers of another catalog/, 'nor do they follow a uuid into another');
-is(in("SELECT bifang.register_table('next', 'x', 'x', '$gone') IS NOT NULL; CREATE FOREIGN TABLE x (i int) SERVER next OPTIONS (namespace 'x'); SELECT count(*), sum(i) FROM x"), "t\n11|155", 'a superuser brings them back');
+is(in("SELECT bifang.register_table('next', 'x', 'x', '$gone') IS NOT NULL; CREATE FOREIGN TABLE x () SERVER next OPTIONS (namespace 'x'); SELECT count(*), sum(i) FROM x"), "t\n11|155", 'a superuser brings them back');
 
 # Tables of another engine, in a catalog that no server ever had.
 in("INSERT INTO bifang.iceberg_tables (catalog_name, table_namespace, table_name, metadata_location) SELECT 'pyiceberg', 'x', 'x', metadata_location FROM bifang.iceberg_tables WHERE table_name = 'p'");

@@ -158,7 +158,7 @@ for (
 	unlike(error_of("SET client_min_messages = notice; ALTER TABLE m ALTER c TYPE $to"), qr/ERROR|written[ ]again/x, "$from to $to writes no row that reads as the cast's value");
 }
 my $second = q{CREATE FOREIGN TABLE m2 (c text) SERVER lake OPTIONS ("table" 'm');};
-is(sql(managed('c numeric', '(1)') . "$second INSERT INTO m2 VALUES ('n/a'); ALTER TABLE m ALTER c TYPE text; TABLE m ORDER BY 1"), "1\nn/a", 'text shows a value that the old type cannot read');
+is(sql(managed('c numeric', '(1)') . $second . hand_over('m', 'm2') . "INSERT INTO m2 VALUES ('n/a');" . hand_over('m2', 'm') . "ALTER TABLE m SET (managed = 'true'); ALTER TABLE m ALTER c TYPE text; TABLE m ORDER BY 1"), "1\nn/a", 'text shows a value that the old type cannot read');
 is(sql('CREATE TABLE gone ();' . managed('c regclass', q{('gone')}) . 'DROP TABLE gone; ALTER TABLE m ALTER c TYPE text; TABLE m'), 'public.gone', '... such as the name of a dropped table');
 is(sql(managed('c text, l int[]', q{('1', '{1}')}) . 'ALTER TABLE m ALTER c TYPE jsonb, ALTER l TYPE jsonb; TABLE m'), '1|[1]', 'a new declaration needs no cast for another column');
 is(sql(managed('c text, d date', q{('1', NULL)}) . 'SET bifang.create_on_ddl = off; ALTER TABLE m ALTER d TYPE text; RESET bifang.create_on_ddl; ALTER TABLE m ALTER c TYPE jsonb; TABLE m'),
