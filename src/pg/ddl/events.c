@@ -134,6 +134,7 @@ static void
 forget(void *arg)
 {
 	memset(&transaction, 0, sizeof transaction);
+	bifang_writers_forget();
 }
 
 /* DROP EXTENSION leaves all lake tables in their directories, managed ones too. */

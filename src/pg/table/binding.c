@@ -194,7 +194,8 @@ lock_again(const BifangCacheEntry *entry)
 		return false;
 	catalog = bifang_catalog_enter(&t->options).name;
 	(void) bifang_lock_table(t->row.id, BIFANG_TABLE_WRITE);
-	if (is_same_row(t, catalog, GetLatestSnapshot()) && bifang_is_writer(t->options.relid, &t->row) &&
+	if (is_same_row(t, catalog, GetLatestSnapshot()) &&
+		bifang_is_writer(t->options.relid, &t->row) &&
 		(!IsolationUsesXactSnapshot() || is_same_row(t, catalog, GetTransactionSnapshot())) &&
 		entry->version == bifang_cache_version(bindings.watched))
 		return true;

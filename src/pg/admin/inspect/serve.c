@@ -38,7 +38,8 @@
 
 /* Of an answer, but for its last batch. */
 #define ANSWER_BYTES_MAX (64 << 20)
-#define RIGHTS_DETAIL "A remote reader needs the privileges of a table's owner, or of pg_read_all_data."
+#define RIGHTS_DETAIL \
+	"A remote reader needs the privileges of a table's owner, or of pg_read_all_data."
 
 PG_FUNCTION_INFO_V1(bifang_serve_tables);
 PG_FUNCTION_INFO_V1(bifang_serve_manifest);
@@ -125,9 +126,10 @@ bifang_serve_tables(PG_FUNCTION_ARGS)
 	l = (Listing){bifang_show_begin(fcinfo), bifang_catalog_enter(&o).name, o.ns};
 	bifang_catalog_visit_tables(list_table, &l);
 	if (l.n_served == 0 && l.n_others > 0)
-		ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
-						errmsg("permission denied to serve the lake tables of namespace \"%s\"", o.ns),
-						errdetail(RIGHTS_DETAIL)));
+		ereport(ERROR,
+				(errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
+				 errmsg("permission denied to serve the lake tables of namespace \"%s\"", o.ns),
+				 errdetail(RIGHTS_DETAIL)));
 	return (Datum) 0;
 }
 

@@ -136,7 +136,8 @@ bifang_merge_restore(PG_FUNCTION_ARGS)
 		bifang_check_engine_row(trigger);
 	if (!bifang_dump_loads(relid))
 	{
-		if (TRIGGER_FIRED_FOR_ROW(trigger->tg_event) && relid == bifang_rows_relid("iceberg_tables"))
+		if (TRIGGER_FIRED_FOR_ROW(trigger->tg_event) &&
+			relid == bifang_rows_relid("iceberg_tables"))
 			give_to_server(trigger);
 		return PointerGetDatum(trigger->tg_trigtuple);
 	}

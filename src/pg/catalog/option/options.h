@@ -82,7 +82,8 @@ bifang_options_own(const BifangOptions *o)
 	return o->format->lake && o->location == NULL && !o->remote_catalog;
 }
 
-/* Do the options show a lake table's present rows, and not an earlier state, a branch or changes? */
+/* Do the options show a lake table's present rows, and not an earlier state, a branch or changes?
+ */
 static inline bool
 bifang_options_show_present(const BifangOptions *o)
 {

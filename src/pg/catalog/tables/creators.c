@@ -10,7 +10,6 @@
 #include "utils/acl.h"
 #include "utils/lsyscache.h"
 
-#include "pg/catalog/tables/ownership.h"
 #include "pg/server/roles.h"
 #include "pg/server/spi.h"
 
@@ -121,8 +120,6 @@ bifang_creators_reassign(const List *roles, Oid heir)
 		reassign_in(place, roles, heir);
 		bifang_become_again(caller);
 	}
-	if (bifang_is_member(RelationRelationId, get_relname_relid("table_alias", schema)))
-		bifang_ownership_reassign(roles, heir);
 }
 
 void

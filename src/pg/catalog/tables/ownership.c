@@ -54,7 +54,8 @@ typedef struct Record
 	BifangName name;
 } Record;
 
-/* Records --------------------------------------------------------------------------------------- */
+/* Records ---------------------------------------------------------------------------------------
+ */
 
 /* A restored extension has another table, though database and cluster may be the same. */
 static const char *
@@ -113,8 +114,8 @@ read_record(int64 table_id, Record *out)
 static void
 write_record(int64 table_id, Record r)
 {
-	const char *words = psprintf(INT64_FORMAT " %c %u %s %s", table_id, r.state, r.writer,
-								 origin_here(), r.owner);
+	const char *words =
+		psprintf(INT64_FORMAT " %c %u %s %s", table_id, r.state, r.writer, origin_here(), r.owner);
 	Row row = row_of(table_id);
 
 	if (row.words != NULL && strcmp(row.words, words) == 0 && bifang_name_equal(row.name, r.name))
@@ -135,9 +136,14 @@ recorded_owner(const Record *r)
 	return oid != NULL && role == atooid(oid + 1) ? role : InvalidOid;
 }
 
+/* Statements on roles come here from any database, also one without the extension's tables. */
 void
 bifang_ownership_reassign(const List *roles, Oid heir)
 {
+	const Oid relid = get_relname_relid(fields.table, get_namespace_oid("bifang", true));
+
+	if (!OidIsValid(relid) || !bifang_is_member(RelationRelationId, relid))
+		return;
 	bifang_foreach (const Row, row, bifang_fields_list(&fields, &(BifangLookup){0}))
 	{
 		Record r = {.name = row->name};
@@ -330,8 +336,8 @@ bifang_ownership_give(const BifangLakeTable *row, Oid owner)
 	{
 		BifangOptions o;
 
-		if (has_privileges(owner_of(relid), role) &&
-			bifang_binding_options(relid, &o) && (o.managed || !o.read_only))
+		if (has_privileges(owner_of(relid), role) && bifang_binding_options(relid, &o) &&
+			(o.managed || !o.read_only))
 			waiting = lappend_oid(waiting, relid);
 	}
 	record_writer_or_owner(row, bifang_likely_writer(row, waiting), owner);

@@ -11,9 +11,9 @@
  * mapping.
  *
  * A role can give its foreign table any options, also before the lake table exists. So the options
- * prove nothing, and the writer is recorded with the lake table, in bifang.table_alias. The writer's
- * OID counts in this database alone. After a restore, a copy or pg_upgrade, it is found by its SQL
- * name. A recorded role counts only while it has its OID, so not after a restore elsewhere.
+ * prove nothing, and the writer is recorded with the lake table, in bifang.table_alias. The
+ * writer's OID counts in this database alone. After a restore, a copy or pg_upgrade, it is found by
+ * its SQL name. A recorded role counts only while it has its OID, so not after a restore elsewhere.
  *
  * A lake table of release 0.6 or before has no record until the extension's update, or the end of
  * its dump's restore. Its writer is then chosen by bifang_likely_writer().
@@ -31,8 +31,8 @@
 
 typedef struct BifangOwnership
 {
-	Oid writer; /* InvalidOid: no foreign table writes the lake table */
-	Oid owner;	/* InvalidOid: its catalog has no server, so only superusers count */
+	Oid writer;		 /* InvalidOid: no foreign table writes the lake table */
+	Oid owner;		 /* InvalidOid: its catalog has no server, so only superusers count */
 	BifangName name; /* the SQL name of the writer, or of the last one, if that is known */
 	bool is_awaited; /* a dump has dropped that writer, and is about to create it again */
 	bool is_recorded;
@@ -44,7 +44,8 @@ extern Oid bifang_lake_owner(const BifangLakeTable *row);
 extern Oid bifang_lake_writer(const BifangLakeTable *row);
 /* True if a foreign table that names the lake table is its writer. */
 extern bool bifang_is_writer(Oid relid, const BifangLakeTable *row);
-/* True if the options' foreign table names a lake table that exists, *row, and does not write it. */
+/* True if the options' foreign table names a lake table that exists, *row, and does not write it.
+ */
 extern bool bifang_is_second_name(const BifangOptions *o, BifangLakeTable *row);
 
 /* True if the role has the privileges of the lake table's owner. */
@@ -91,7 +92,8 @@ extern void bifang_ownership_give(const BifangLakeTable *row, Oid owner);
 extern void bifang_ownership_settle(const BifangLakeTable *row, Oid except);
 /* The same for a lake table that bifang.recover() has found, whose foreign tables may exist. */
 extern void bifang_ownership_resume(const BifangLakeTable *row);
-/* Gives the lake tables without a writer that these roles own to `heir`, or to the servers' owners. */
+/* Gives the lake tables without a writer that these roles own to `heir`, or to the servers' owners.
+ */
 extern void bifang_ownership_reassign(const List *roles, Oid heir);
 extern void bifang_ownership_forget(int64 table_id);
 /* True if a row of bifang.table_alias with this catalog_name is a record. */

@@ -49,8 +49,8 @@ extern bool bifang_catalog_find_table(const char *catalog, const BifangOptions *
 
 /* False: there is none, or none that can be reached. */
 extern bool bifang_catalog_table_by_id(int64 id, Snapshot snap, BifangLakeTable *out);
-extern bool
-bifang_catalog_table_by_name(const char *catalog, BifangName name, Snapshot snap, BifangLakeTable *out);
+extern bool bifang_catalog_table_by_name(const char *catalog, BifangName name, Snapshot snap,
+										 BifangLakeTable *out);
 /* The first under a new snapshot, whatever that of the transaction is. */
 extern bool bifang_catalog_table_now(int64 table_id, BifangLakeTable *row);
 

@@ -399,6 +399,24 @@ bind_imported(Oid relid)
 }
 
 static void
+complete_binding(BifangOptions *o, BifangLakeTable *row, bool existed)
+{
+	if (existed)
+	{
+		bifang_restored_table_check(row);
+		tell_bound(o, row);
+		bifang_infer_columns(o);
+	}
+	if (!o->remote_catalog) /* nobody here drops what is another server's */
+		bifang_table_lock(o, BIFANG_TABLE_WRITE, row);
+	Assert(row->metadata_location != NULL);
+	bind_columns(o->relid, row);
+	CommandCounterIncrement();
+	if (existed)
+		follow_location(o->relid);
+}
+
+static void
 bind_table(Oid relid)
 {
 	const bool is_dumped = bifang_restore_creates(relid);
@@ -444,31 +462,19 @@ bind_table(Oid relid)
 	bifang_bind_options(relid, o.ns, o.table);
 	if (!creates || !owns)
 		bifang_writers_admit(relid, BIFANG_ARRIVES_NEW, false);
-	found = creates ? find_current(&o, &row, BIFANG_ARRIVES_NEW)
-					: !asks && bifang_find_named(&o, &row);
+	found =
+		creates ? find_current(&o, &row, BIFANG_ARRIVES_NEW) : !asks && bifang_find_named(&o, &row);
 	if (creates && owns)
 		make_owner(&o, &row);
 	if (found && !asks)
 		refuse_unasked(&o);
 	if (!creates)
 		return;
-	if (found)
-	{
-		bifang_restored_table_check(&row);
-		tell_bound(&o, &row);
-		bifang_infer_columns(&o);
-	}
-	else
+	if (!found)
 		create_lake_table(&o, bifang_columns_of_relation(relid), named, &row);
 	if (owns)
 		warn_of_older_tables(relid, &row);
-	if (!o.remote_catalog) /* nobody here drops what is another server's */
-		bifang_table_lock(&o, BIFANG_TABLE_WRITE, &row);
-	Assert(row.metadata_location != NULL);
-	bind_columns(relid, &row);
-	CommandCounterIncrement();
-	if (found)
-		follow_location(relid);
+	complete_binding(&o, &row, found);
 	if (bifang_table_is_managed(&o))
 		bifang_lag_tell_of_no_worker(&o);
 }

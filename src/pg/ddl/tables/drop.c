@@ -231,8 +231,8 @@ refuse_ambiguous_name(const BifangLakeTable *row)
 			(errcode(ERRCODE_OBJECT_IN_USE),
 			 errmsg("lake table %s.%s has the rows of foreign table \"%s\"", row->ns, row->name,
 					get_rel_name(writer)),
-			 errdetail("The table that is called \"%s\" in SQL has the lake table %s.%s.", row->name,
-					   other.ns, other.name),
+			 errdetail("The table that is called \"%s\" in SQL has the lake table %s.%s.",
+					   row->name, other.ns, other.name),
 			 errhint("Drop lake table %s.%s if you mean that one. Otherwise drop foreign table "
 					 "\"%s\" first.",
 					 other.ns, other.name, get_rel_name(writer))));

@@ -248,7 +248,8 @@ bind_foreign_table(Oid relid, const BifangLakeTable *row)
 	const char *name = bifang_qualified_name(relid);
 
 	if (!bifang_owns_relation(relid, GetUserId()) ||
-		(OidIsValid(bifang_lake_writer(row)) && !bifang_lake_is_owned_by(row, bifang_relation_owner(relid))))
+		(OidIsValid(bifang_lake_writer(row)) &&
+		 !bifang_lake_is_owned_by(row, bifang_relation_owner(relid))))
 	{
 		ereport(NOTICE, (errmsg("foreign table %s still reads the table by its location", name),
 						 errdetail("Another role owns it.")));

@@ -92,7 +92,8 @@ bifang_renew_state(Oid relid)
 	BifangOptions o;
 
 	if (r == NULL || has_got_data(r) ||
-		(bifang_binding_options(relid, &o) && bifang_find_named(&o, &row) ? row.id : 0) == r->table_id)
+		(bifang_binding_options(relid, &o) && bifang_find_named(&o, &row) ? row.id : 0) ==
+			r->table_id)
 		return r;
 	/* Another job may have brought the lake table since the state was read. */
 	r = bifang_restoring_find(relid);

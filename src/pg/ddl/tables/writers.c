@@ -98,7 +98,8 @@ check_key_padding(const BifangOptions *o, const BifangLakeTable *row)
 
 		if (att->attisdropped || getBaseType(att->atttypid) != BPCHAROID)
 			continue;
-		t = bifang_lake_table(CurrentMemoryContext, bifang_store_of_owner(o), row->metadata_location);
+		t = bifang_lake_table(CurrentMemoryContext, bifang_store_of_owner(o),
+							  row->metadata_location);
 		at = bifang_column_field(t->schema, att);
 		field = at >= 0 ? &t->schema->fields[at] : NULL;
 		if (field == NULL || !bifang_key_has_field(row->id, field))
@@ -190,8 +191,8 @@ typedef struct Noted
 
 static List *noted; /* Noted *, in the transaction's memory */
 
-static void
-forget_noted(void *arg)
+void
+bifang_writers_forget(void)
 {
 	noted = NIL;
 }
@@ -215,9 +216,6 @@ bifang_writers_note(Oid relid)
 		n.was = bifang_ownership(&row, InvalidOid);
 	}
 	old = MemoryContextSwitchTo(TopTransactionContext);
-	if (noted == NIL)
-		MemoryContextRegisterResetCallback(TopTransactionContext,
-										   BIFANG_NEW(MemoryContextCallback, forget_noted));
 	noted = lappend(noted, bifang_copy_bytes(&n, sizeof n));
 	MemoryContextSwitchTo(old);
 }
@@ -311,15 +309,15 @@ make_second_name(Oid relid, const BifangLakeTable *row)
 	if (relid == writer || !bifang_binding_options(relid, &o))
 		return;
 	if (!bifang_may_read_lake(&o, row))
-		ereport(WARNING,
-				(errmsg("foreign table %s cannot read lake table %s.%s", name, row->ns, row->name),
-				 errdetail("Its owner does not have the privileges of the lake table's owner."),
-				 errhint("Give the foreign table to role \"%s\" with ALTER FOREIGN TABLE ... OWNER "
-						 "TO, and grant SELECT on it to its readers.",
-						 GetUserNameFromId(OidIsValid(bifang_lake_owner(row))
-											   ? bifang_lake_owner(row)
-											   : GetUserId(),
-										   false))));
+		ereport(
+			WARNING,
+			(errmsg("foreign table %s cannot read lake table %s.%s", name, row->ns, row->name),
+			 errdetail("Its owner does not have the privileges of the lake table's owner."),
+			 errhint("Give the foreign table to role \"%s\" with ALTER FOREIGN TABLE ... OWNER "
+					 "TO, and grant SELECT on it to its readers.",
+					 GetUserNameFromId(OidIsValid(bifang_lake_owner(row)) ? bifang_lake_owner(row)
+																		  : GetUserId(),
+									   false))));
 	if (!bifang_options_show_present(&o) || o.read_only || !OidIsValid(writer))
 		return;
 	bifang_set_table_option(relid, "read_only", "true");

@@ -33,12 +33,14 @@ extern void bifang_writers_admit(Oid relid, BifangArrival how, bool is_accepted)
 extern void bifang_writers_note(Oid relid);
 /* Records the noted writers under their new names, and releases the lake tables that they left. */
 extern void bifang_writers_follow(void);
+/* Forgets the notes, whose memory goes with the transaction. */
+extern void bifang_writers_forget(void);
 /* Releases the lake table of a writer that is about to be dropped. */
 extern void bifang_writers_release(Oid relid, bool is_restored);
 
 /*
- * Up to release 0.6, all foreign tables of a lake table wrote it. This gives those beside the writer
- * the option read_only, and warns of each that loses the right to write or to read.
+ * Up to release 0.6, all foreign tables of a lake table wrote it. This gives those beside the
+ * writer the option read_only, and warns of each that loses the right to write or to read.
  */
 extern void bifang_writers_mark_second_names(const BifangLakeTable *row);
 /* Does so for every lake table, and records the writers that have no record. */

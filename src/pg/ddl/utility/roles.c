@@ -9,6 +9,14 @@
 #include "utils/acl.h"
 
 #include "pg/catalog/tables/creators.h"
+#include "pg/catalog/tables/ownership.h"
+
+static void
+pass_on(const List *roles, Oid heir)
+{
+	bifang_creators_reassign(roles, heir);
+	bifang_ownership_reassign(roles, heir);
+}
 
 /* The owners are pinned before a name can change its meaning, and again for the next dump. */
 bool
@@ -22,11 +30,10 @@ bifang_utility_roles(const BifangUtility *u, Node *stmt)
 	bifang_utility_pass(u, stmt);
 	CommandCounterIncrement();
 	if (IsA(stmt, ReassignOwnedStmt))
-		bifang_creators_reassign(roleSpecsToIds(reassign->roles),
-								 get_rolespec_oid(reassign->newrole, false));
+		pass_on(roleSpecsToIds(reassign->roles), get_rolespec_oid(reassign->newrole, false));
 	else if (IsA(stmt, DropOwnedStmt))
-		bifang_creators_reassign(roleSpecsToIds(((const DropOwnedStmt *) stmt)->roles), InvalidOid);
+		pass_on(roleSpecsToIds(((const DropOwnedStmt *) stmt)->roles), InvalidOid);
 	else
-		bifang_creators_pin();
+		pass_on(NIL, InvalidOid);
 	return true;
 }

@@ -125,7 +125,8 @@ find_key(BifangTable *t, Snapshot snap, BifangKey *key)
 {
 	bool declared;
 
-	if (!bifang_options_show_present(&t->options) || !bifang_catalog_lookup(&t->options, snap, &t->row))
+	if (!bifang_options_show_present(&t->options) ||
+		!bifang_catalog_lookup(&t->options, snap, &t->row))
 		return false;
 	declared = bifang_key_find(t->row.id, snap, key);
 	if (!declared && t->options.primary_key == NULL)

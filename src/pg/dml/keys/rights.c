@@ -47,13 +47,14 @@ check_behind_view(Relation rel, AclMode mode)
 {
 	if (!has_privilege(RelationGetRelid(rel), GetUserId(), mode) ||
 		check_enable_rls(RelationGetRelid(rel), GetUserId(), true) == RLS_ENABLED)
-		ereport(ERROR,
-				(errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
-				 errmsg("permission denied to replace rows of \"%s\" through a view",
-						RelationGetRelationName(rel)),
-				 errdetail("With on_conflict 'update', an INSERT through a view needs UPDATE on the "
-						   "table itself, and with a check option also SELECT."),
-				 errhint("Write ON CONFLICT DO UPDATE or ON CONFLICT DO NOTHING.")));
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
+			 errmsg("permission denied to replace rows of \"%s\" through a view",
+					RelationGetRelationName(rel)),
+			 errdetail("With on_conflict 'update', an INSERT through a view needs UPDATE on the "
+					   "table itself, and with a check option also SELECT."),
+			 errhint("Write ON CONFLICT DO UPDATE or ON CONFLICT DO NOTHING.")));
 }
 
 void

@@ -71,9 +71,9 @@ bifang_modify_check_writable(const BifangOptions *o, const BifangWriteRules *rul
 		return;
 	bifang_table_check_writer(o, verb);
 	ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-						errmsg("cannot %s foreign table \"%s\"", verb, get_rel_name(o->relid)),
-						errdetail("It has the option read_only, as the mirrors of a schema do."),
-						errhint("Change the mirror's source instead.")));
+					errmsg("cannot %s foreign table \"%s\"", verb, get_rel_name(o->relid)),
+					errdetail("It has the option read_only, as the mirrors of a schema do."),
+					errhint("Change the mirror's source instead.")));
 }
 
 /* Everything lives in the executor's context and goes with it. */

@@ -222,7 +222,8 @@ tell_of_others(const LakeImport *l)
 						errmsg("permission denied for the lake tables of namespace \"%s\"", ns),
 						errdetail("Other roles own them."),
 						errhint("Ask their owners for privileges on their foreign tables.")));
-	ereport(NOTICE, (errmsg("lake tables of namespace \"%s\" that other roles own are left out", ns)));
+	ereport(NOTICE,
+			(errmsg("lake tables of namespace \"%s\" that other roles own are left out", ns)));
 }
 
 static void
