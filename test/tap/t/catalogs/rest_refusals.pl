@@ -90,7 +90,7 @@ $peer->modes;
 theirs(q{CREATE FOREIGN TABLE r (i int) SERVER cat OPTIONS (table 'r'); INSERT INTO r VALUES (1); SELECT bifang.flush('r')});
 ours(q{INSERT INTO k VALUES (2)});
 $peer->modes('read-only');
-ours(q{CREATE FOREIGN TABLE r (i int) SERVER cat OPTIONS (lake_maintenance 'true')});
+ours(q{CREATE FOREIGN TABLE r (i int) SERVER cat OPTIONS (table 'r', lake_maintenance 'true')});
 my @files = glob "$warehouse/*/*/*";
 changes();
 for my $sql ('INSERT INTO r VALUES (2)', 'UPDATE r SET i = 2', 'TRUNCATE r', 'ALTER FOREIGN TABLE r ADD j int', q{SELECT bifang.optimize('r', rewrite => 'all')},

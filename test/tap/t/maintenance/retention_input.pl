@@ -9,7 +9,7 @@ my $node = new_lake('retention_input', fsync => 'off', autovacuum => 'off', time
 	'bifang.worker_naptime' => '1s', 'bifang.worker_freshness' => '1s');
 
 sub sql { my ($sql) = @_; return $node->safe_psql('postgres', $sql); }
-sub create { my ($name, $age) = @_; return "CREATE FOREIGN TABLE $name (ts timestamp, id int) SERVER lake OPTIONS (table '$name', retention '$age', retention_column 'ts')"; }
+sub create { my ($name, $age) = @_; return "CREATE FOREIGN TABLE $name (ts timestamp, id int) SERVER lake OPTIONS (retention '$age', retention_column 'ts')"; }
 sub sqlstate { my ($sql) = @_; return (outcome($node, "\\set VERBOSITY sqlstate\nBEGIN; $sql"))[2] =~ /ERROR:\s+(\w+)/x ? $1 : 'accepted'; }
 
 sql(create('aged', '1 day'));
@@ -49,7 +49,7 @@ ok($node->poll_query_until('postgres', "SELECT count(*) = 0 FROM pg_stat_activit
 is(survivors('America/Denver'), '0 1', "which take the server's new zone");
 
 sql(q{ALTER DATABASE postgres SET timezone = 'Asia/Shanghai'; CREATE FOREIGN TABLE instants (ts timestamptz, id int) SERVER lake; INSERT INTO instants SELECT now() - h * interval '1 hour', h FROM unnest('{0,1,5}'::int[]) h;
-	DROP FOREIGN TABLE instants;} . create('instants', '2 hours') . q{});
+	DROP FOREIGN TABLE instants;} . create('instants', '2 hours') =~ s/OPTIONS\ \(/OPTIONS (table 'instants', /rx);
 start_worker($node);
 $node->poll_query_until('postgres', 'SELECT count(*) < 3 FROM instants');
 is(sql('SELECT id FROM instants ORDER BY 1'), "0\n1", 'instants of the lake that are declared without a zone count in UTC');

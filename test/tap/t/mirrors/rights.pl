@@ -46,7 +46,7 @@ is(ingest() . shown($_), "secret\nfollowing|", "unless that role can read the so
 as_ann(lake_table('dst.kept') . '; DROP FOREIGN TABLE dst.kept');
 sql('CREATE TABLE src.kept (id int, v text)');
 sql(q{SELECT bifang.mirror_schema('src', 'dst', 'lake', options => '{"managed": "false"}')});
-like(ingest() . sql(q{SELECT state, error FROM bifang.mirrors WHERE source_name = 'src.kept'}), qr/\Astopped.*has\ rows/x, 'a new mirror is not bound to a lake table with other rows');
+like(ingest() . sql(q{SELECT state, error FROM bifang.mirrors WHERE source_name = 'src.kept'}), qr/\Astopped.*already\ exists/x, 'a new mirror is not bound to a lake table with other rows');
 
 # ---- the code of the source's owner
 

@@ -174,4 +174,24 @@ for my $name (qw(rows jobs bare whole))
 dba('DROP TABLE a.alias; BEGIN; SET LOCAL session_replication_role = replica; ALTER TABLE z.writer RENAME TO moved; COMMIT');
 is(ann('INSERT INTO z.moved VALUES (2, 2); SELECT count(*) FROM z.alias'), 2, 'a restored writer can be renamed');
 
+# ---- several writers, as release 0.6 stored them
+
+dba('CREATE DATABASE former');
+$database = 'former';
+dba(qq{CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse '$dir/former'); CREATE SCHEMA hr;
+	GRANT ALL ON SCHEMA hr TO ann, eve; GRANT USAGE ON FOREIGN SERVER lake TO ann; CREATE TABLE hr.main USING bifang AS SELECT 1 AS id; ALTER TABLE hr.main OWNER TO ann;}
+	. dumped('hr.also', 'main') . dumped('hr.hers', 'main') . 'ALTER TABLE hr.hers OWNER TO eve;');
+dba(q{UPDATE bifang.table_alias SET catalog_name = 'lake'});
+sub managed_writes
+{
+	my ($what) = @_;
+	return is(ann('INSERT INTO hr.main VALUES (2); DELETE FROM hr.main WHERE id = 2; TABLE hr.main') . dba('INSERT INTO hr.also VALUES (3)') . q{ } . eve('TABLE hr.hers'), '155000 42501', $what);
+}
+managed_writes('without a record, the managed table writes');
+dba('CREATE DATABASE converted');
+my $warnings = (run_command([ 'sh', '-c', q{pg_dump former | psql -q converted && psql -c 'SELECT bifang.adopt(force => true)' converted} ]))[1];
+$database = 'converted';
+managed_writes('... also after a restore');
+like($warnings, qr/hr[.]also\ is\ a\ read-only.*hr[.]hers\ cannot\ read/sx, '... which names the tables that lose rights');
+
 done_testing();

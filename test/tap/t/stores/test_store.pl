@@ -171,7 +171,8 @@ is(sql("CREATE FOREIGN TABLE e3 (i int) SERVER lake OPTIONS ($elsewhere, locatio
 my $local = forged('local', $json =~ s{bifang-test://lake}{file://$buckets/lake}gr);
 like(failure("CREATE FOREIGN TABLE e4 (i int) SERVER files OPTIONS ($local); TABLE e4"), qr/is outside the table/, 'and never to a local file');
 
-sql("SELECT bifang.register_table('files', 'shop', 'orders', 'bifang-test://files/shop/orders'); CREATE SCHEMA shop; IMPORT FOREIGN SCHEMA shop FROM SERVER files INTO shop");
+sql("SELECT bifang.register_table('files', 'shop', 'orders', 'bifang-test://files/shop/orders'); CREATE SCHEMA shop; IMPORT FOREIGN SCHEMA shop FROM SERVER files INTO shop;"
+	. hand_over('shop_store.orders', 'shop.orders'));
 is(sql("INSERT INTO shop.orders SELECT * FROM shop.orders LIMIT 5; SELECT FROM bifang.commit('shop.orders'); SELECT FROM bifang.optimize('shop.orders'); SELECT count(*) - 5 FROM shop.orders") =~ s/\s//gr,
 	sql('SELECT count(*) FROM shop_disk.orders'), 'a registered table is written');
 

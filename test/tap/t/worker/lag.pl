@@ -161,8 +161,8 @@ limit('DROP lag_rows_max, DROP lag_action');
 sql(q{CREATE ROLE reader LOGIN; CREATE ROLE stranger LOGIN; GRANT SELECT ON t TO reader; GRANT USAGE ON FOREIGN SERVER lake TO stranger});
 is(sql("SET ROLE reader; SELECT string_agg(table_name, ' ') FROM bifang.lag"), 't', 'a role sees tables that it may read');
 is(sql("SET ROLE reader; SELECT live_rows > 0 FROM bifang.lag"), 't', 'with numbers');
-is(sql("SET ROLE stranger; SELECT string_agg(concat_ws(' ', table_name, live_rows, problem), ', ' ORDER BY table_name) FROM bifang.lag"), 'p, t',
-	'without that right there are none');
+is(sql("SET ROLE stranger; SELECT string_agg(concat_ws(' ', table_name, live_rows, problem), ', ' ORDER BY table_name) FROM bifang.lag"), q{},
+	'USAGE on the server shows no table');
 like((outcome($node, "SET ROLE stranger; SELECT bifang.table_lag('t')"))[2], qr/permission denied for foreign table t/, 'nor by the function');
 
 # ---- what can't be looked at ----
