@@ -52,7 +52,6 @@ step m2		{ SELECT rows FROM bifang.commit('t'); }
 step o2		{ SELECT rows FROM bifang.optimize('t'); }
 step r2		{ SELECT count(*) FROM t; }
 step same2	{ SELECT count(*) FROM same; }
-step rr2same	{ BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM same; }
 step pos2	{ SELECT set_config('bifang.changes_since', bifang.position('t'), false) IS NOT NULL AS set; }
 step since2	{ SELECT * FROM same ORDER BY id; }
 step c2		{ COMMIT; }
@@ -79,7 +78,7 @@ permutation m1 b1 o1 orphans2 i1 c1 r1
 permutation m1 rr2 o1 other2 c2 r1
 # TRUNCATE.
 permutation b1 t1 same2 u2 c1 r1
-permutation rr2same t1 same2 u2 c2 r1
+permutation rr2 t1 same2 u2 c2 r1
 permutation rr2 i1 t2 c2
 # Each has read what the other changes, in either order.
 permutation ser1 ser2 r2 h1 d1 h2 c1 c2
