@@ -124,7 +124,7 @@ my ($rows, $defined) = (sql($contents), sql($definition));
 like(messages($move), qr/WARNING.*option[ ]"warehouse"/sx, 'a move without a new warehouse says what is missing');
 sql("ALTER SERVER lake OPTIONS (ADD warehouse '$shared/lake'); ALTER SERVER far OPTIONS (ADD warehouse '$shared/far')");
 like(messages(q{SET ROLE plain; SELECT bifang.move_to_warehouse('keyed')}), qr/must be owner/, 'another role cannot move a table');
-like(messages(q{SELECT bifang.move_to_warehouse('narrow')}), qr/lacks column "v"/, 'nor does a foreign table with fewer columns');
+like(messages(q{SELECT bifang.move_to_warehouse('narrow')}), qr/read-only second name/, 'nor does a second name');
 is(sql("BEGIN; ALTER SERVER lake OPTIONS (SET warehouse '$shared/undone'); $move; ROLLBACK; $contents"), "6\n$rows", 'a move can be rolled back');
 
 my ($reader, $writer) = (open_session($node), open_session($node));
@@ -137,7 +137,7 @@ like(said($writer, 'INSERT INTO keyed VALUES (20)'), qr/duplicate key/, 'the key
 is(sql('SET ROLE plain; SELECT count(*) FROM keyed'), '69999', 'privileges stay');
 is(sql(q{SELECT key, encode(substr(value, 1, 7), 'escape'), length(value) FROM bifang.bad_records ORDER BY 3}), "\\x6b|no JSON|7\n|long lo|49995",
 	'bad records stay, with their keys and values');
-is(sql(join ';', map { "DROP FOREIGN TABLE $_; CREATE FOREIGN TABLE $_ (i int) SERVER lake; TABLE $_" } qw(former renamed)), "1\n2", 'SQL names stay');
+is(sql('BEGIN; INSERT INTO former VALUES (3); SELECT sum(i) FROM former; ROLLBACK; TABLE renamed'), "4\n2", 'a moved table keeps its writer');
 is_deeply(reports(), [ ('') x 4 ], 'the reports have ended');
 
 like(messages(q{SELECT bifang.move_to_warehouse('outside')}), qr/HINT.*bifang[.]flush/x, 'an outside catalog must have all rows first');
