@@ -26,14 +26,29 @@
 #include "pg/server/remove.h"
 #include "pg/server/storage/listing.h"
 
-/* Returns the column as text, or "" for NULL and for a missing row. */
+/* Returns the column as text, or `otherwise` for NULL and for a missing row. */
 static const char *
-column_of(const TriggerData *trigger, HeapTuple row, const char *column)
+column_or(const TriggerData *trigger, HeapTuple row, const char *column, const char *otherwise)
 {
 	TupleDesc desc = RelationGetDescr(trigger->tg_relation);
 	const char *value = row != NULL ? SPI_getvalue(row, desc, SPI_fnumber(desc, column)) : NULL;
 
-	return value != NULL ? value : "";
+	return value != NULL ? value : otherwise;
+}
+
+static const char *
+column_of(const TriggerData *trigger, HeapTuple row, const char *column)
+{
+	return column_or(trigger, row, column, "");
+}
+
+static bool
+differs(const TriggerData *trigger, HeapTuple old, HeapTuple new, const char *column)
+{
+	const char *before = column_or(trigger, old, column, NULL);
+	const char *after = column_or(trigger, new, column, NULL);
+
+	return before == NULL || after == NULL ? before != after : strcmp(before, after) != 0;
 }
 
 /* ---- columns ---- */
@@ -72,10 +87,9 @@ check_columns(const TriggerData *trigger, HeapTuple old, HeapTuple new)
 	static const char *const fixed[] = {"table_uuid", "made_by", "creator"};
 
 	for (size_t i = 0; i < lengthof(fixed); i++)
-		if (strcmp(column_of(trigger, old, fixed[i]), column_of(trigger, new, fixed[i])) != 0)
+		if (differs(trigger, old, new, fixed[i]))
 			refuse_column(fixed[i]);
-	if (old != NULL && strcmp(column_of(trigger, old, "catalog_name"),
-							  column_of(trigger, new, "catalog_name")) != 0)
+	if (old != NULL && differs(trigger, old, new, "catalog_name"))
 		refuse_column("catalog_name");
 }
 
@@ -139,7 +153,8 @@ refuse_same_table(void *arg, const BifangLakeTable *other)
 static BifangLakeTable
 table_of(const TriggerData *trigger, HeapTuple row)
 {
-	const bool is_view = strcmp(column_of(trigger, row, "iceberg_type"), "VIEW") == 0;
+	const char *type = column_or(trigger, row, "iceberg_type", "TABLE");
+	const bool is_view = strcmp(type, "TABLE") != 0;
 
 	return (BifangLakeTable){
 		.id = pg_strtoint64(column_of(trigger, row, "table_id")),
@@ -173,12 +188,8 @@ check_metadata(BifangLakeTable *t, const char *former_uuid)
 static void
 check_same_table(const BifangLakeTable *before, const BifangLakeTable *after)
 {
-	if (before->metadata_location != NULL && after->metadata_location == NULL)
-		refuse_column("metadata_location");
-	if (before->uuid == NULL || after->metadata_location == NULL)
-		return;
-	if (after->uuid != NULL ? strcmp(before->uuid, after->uuid) != 0
-							: !share_directory(after->metadata_location, before->metadata_location))
+	if ((before->metadata_location != NULL && after->metadata_location == NULL) ||
+		(before->uuid != NULL && (after->uuid == NULL || strcmp(before->uuid, after->uuid) != 0)))
 		refuse_column("metadata_location");
 }
 

@@ -4,6 +4,7 @@
  */
 #include "pg/facade/calls.h"
 
+#include "catalog/pg_proc.h"
 #include "miscadmin.h"
 #include "nodes/makefuncs.h"
 #include "utils/acl.h"

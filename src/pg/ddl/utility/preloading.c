@@ -6,6 +6,7 @@
  */
 #include "pg/ddl/utility/internal.h"
 
+#include "catalog/namespace.h"
 #include "commands/event_trigger.h"
 
 #include "pg/catalog/option/options.h"

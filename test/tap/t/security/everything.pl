@@ -245,7 +245,7 @@ sub attempt
 	return ($code ne '00000' ? $code : $rows > 0 || $sql =~ /^CALL/x ? 'rows' : 'none', $out);
 }
 
-sub state
+sub catalog_state
 {
 	my $rows = join ' UNION ALL ', map { "SELECT '$_', md5(string_agg(x::text, '' ORDER BY x::text)) FROM bifang.$_ x" } @tables;
 
@@ -254,7 +254,7 @@ sub state
 }
 
 # `try` returns a role's outcome and text. It may be one of several that `expected` separates by "|".
-my $state = state();
+my $state = catalog_state();
 
 sub refused
 {
@@ -271,7 +271,7 @@ sub refused
 	}
 	my $before = $state;
 	my %was = map { $_ => 1 } split /\n/x, $before;
-	push @faults, 'something has changed: ' . join q{ }, grep { !$was{$_} } split /\n/x, $state if ($state = state()) ne $before;
+	push @faults, 'something has changed: ' . join q{ }, grep { !$was{$_} } split /\n/x, $state if ($state = catalog_state()) ne $before;
 	return is(join("\n", @faults), q{}, $what);
 }
 
