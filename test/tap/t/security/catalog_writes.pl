@@ -67,7 +67,7 @@ SKIP:
 	sql(q{CREATE DATABASE source; GRANT pg_create_subscription TO writer; GRANT CREATE ON DATABASE postgres TO writer});
 	sql(q{CREATE SCHEMA bifang; CREATE TABLE bifang.created_table (table_id bigint PRIMARY KEY); CREATE PUBLICATION p FOR ALL TABLES}, 'source');
 	sql(q{SELECT pg_create_logical_replication_slot('s', 'pgoutput')}, 'source');
-	sql(qq{CREATE SUBSCRIPTION s CONNECTION '${\ $node->connstr('source') =~ s/'//grx } user=postgres' PUBLICATION p
+	sql(qq{CREATE SUBSCRIPTION s CONNECTION 'host=${\ $node->host } port=${\ $node->port } dbname=source user=postgres' PUBLICATION p
 		WITH (create_slot = off, copy_data = off, run_as_owner = on, password_required = off, disable_on_error = on, enabled = off);
 		ALTER SUBSCRIPTION s OWNER TO writer; ALTER SUBSCRIPTION s ENABLE});
 	sql('INSERT INTO bifang.created_table VALUES (99)', 'source');

@@ -250,7 +250,7 @@ sub catalog_state
 	my $rows = join ' UNION ALL ', map { "SELECT '$_', md5(string_agg(x::text, '' ORDER BY x::text)) FROM bifang.$_ x" } @tables;
 
 	return (attempt(postgres => qq{$rows UNION ALL SELECT 'objects', md5(string_agg(concat(oid::regclass, relowner, relacl, xmin), '' ORDER BY oid)) FROM pg_class WHERE oid >= 16384
-		UNION ALL SELECT 'slots', count(*)::text FROM pg_replication_slots}))[1] . qx(find $dir -type f | sort);    ## no critic (ProhibitBacktickOperators)
+		UNION ALL SELECT 'slots', count(*)::text FROM pg_replication_slots ORDER BY 1}))[1] . qx(find $dir -type f | sort);    ## no critic (ProhibitBacktickOperators)
 }
 
 # `try` returns a role's outcome and text. It may be one of several that `expected` separates by "|".
