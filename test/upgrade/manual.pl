@@ -1,4 +1,4 @@
-# The examples of the last release's manual run with today's code, and print what that manual shows.
+# The examples of the last release's manual run with today's code, and print what that manual shows, after the changelog's upgrade steps.
 use strict;
 use warnings;
 use PostgreSQL::Test::Cluster;
@@ -9,5 +9,27 @@ use Release qw(versions is_last);
 my $version = (versions())[-1];
 
 plan skip_all => 'needs the last release: make test-upgrade' if !is_last($version);
-local $ENV{MANUAL} = "$ENV{BIFANG_RELEASES}/$version";
+
+# Each step is a page, a text on it, and what the changelog has a user add after that text.
+my @steps = (
+	# A remote server's role needs SELECT.
+	[ 'other-engines.md', 'GRANT USAGE ON FOREIGN SERVER lake TO reporting;', 'GRANT SELECT ON events TO reporting;' ],
+	# Only a table's owner gives it a second name.
+	[ 'security.md', "and then read and write the rows:\n\n```sql\n", "ALTER TABLE events OWNER TO table_owner;\n" ],
+	[ 'security.md', "DROP FOREIGN TABLE same_events;\nRESET ROLE;", 'ALTER TABLE events OWNER TO CURRENT_USER;' ]);
+
+local $ENV{MANUAL} = PostgreSQL::Test::Utils::tempdir();
+system_or_bail('cp', '-r', (map { "$ENV{BIFANG_RELEASES}/$version/$_" } qw(README.md docs)), $ENV{MANUAL});
+for my $step (@steps)
+{
+	my ($page, $after, $added) = @$step;
+	my $text = slurp_file("$ENV{MANUAL}/docs/$page");
+
+	$text =~ s/\Q$after\E\K/$added/x or die "$page lacks $after\n";
+	unlink "$ENV{MANUAL}/docs/$page";
+	append_to_file("$ENV{MANUAL}/docs/$page", $text);
+}
+
+# This example prints the extension's version.
+local $ENV{OUTDATED_OUTPUT} = 'docs/upgrading.md:14';
 do "$ENV{TESTDIR}/t/manual/examples.pl" // die "manual/examples.pl: $@ $!\n";

@@ -8,14 +8,12 @@
  *
  * Each answers as its statement's snapshot has it, so a reader keeps one transaction open. They
  * show all columns of all rows, deleted ones too; hence they serve only the tables that the caller
- * owns, or a member of pg_read_all_data, which reads the log's tables anyway. The other end is
+ * owns, or whose files its SELECT opens (pg/ddl/columns/file_readers.h). The other end is
  * pg/scan/source/lake/served.c.
  */
 #include "pg/catalog/show.h"
 
-#include "catalog/pg_authid.h"
 #include "miscadmin.h"
-#include "utils/acl.h"
 #include "utils/builtins.h"
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
@@ -28,6 +26,7 @@
 #include "pg/catalog/tables/walls.h"
 #include "pg/catalog/travel.h"
 #include "pg/maintain/lake.h"
+#include "pg/ddl/columns/file_readers.h"
 #include "pg/ddl/options/servers.h"
 #include "pg/scan/read/taken.h"
 #include "pg/scan/read/worklist.h"
@@ -38,8 +37,7 @@
 
 /* Of an answer, but for its last batch. */
 #define ANSWER_BYTES_MAX (64 << 20)
-#define RIGHTS_DETAIL \
-	"A remote reader needs the privileges of a table's owner, or of pg_read_all_data."
+#define RIGHTS_DETAIL "A remote reader needs SELECT on the foreign table that writes a lake table."
 
 PG_FUNCTION_INFO_V1(bifang_serve_tables);
 PG_FUNCTION_INFO_V1(bifang_serve_manifest);
@@ -63,23 +61,41 @@ take_namespace(FunctionCallInfo fcinfo, BifangOptions *o)
 static bool
 may_be_served(const BifangLakeTable *row)
 {
-	return has_privs_of_role(GetUserId(), ROLE_PG_READ_ALL_DATA) ||
-		   bifang_lake_is_owned_by(row, GetUserId());
+	const Oid writer = bifang_lake_writer(row);
+
+	return bifang_lake_is_owned_by(row, GetUserId()) ||
+		   (OidIsValid(writer) && bifang_may_select(writer));
+}
+
+static void
+refuse_table(const BifangLakeTable *row, const char *why)
+{
+	ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
+					errmsg("permission denied to serve lake table %s.%s", row->ns, row->name),
+					errdetail_internal("%s", why)));
 }
 
 static void
 take_table(FunctionCallInfo fcinfo, BifangOptions *o, BifangPoint *point)
 {
+	BifangOptions of_writer;
 	BifangLakeTable row;
+	const char *hidden;
+	bool found;
 
 	take_namespace(fcinfo, o);
 	o->table = text_to_cstring(PG_GETARG_TEXT_PP(2));
-	if (bifang_catalog_lookup(o, GetActiveSnapshot(), &row) && !may_be_served(&row))
-		ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
-						errmsg("permission denied to serve lake table %s.%s", row.ns, row.name),
-						errdetail(RIGHTS_DETAIL)));
+	found = bifang_catalog_lookup(o, GetActiveSnapshot(), &row);
+	if (found && !may_be_served(&row))
+		refuse_table(&row, RIGHTS_DETAIL);
 	bifang_point_open(CurrentMemoryContext, o, GetActiveSnapshot(), point);
-	Assert(point->table_id != 0);
+	Assert(found && point->table_id != 0);
+	if (bifang_lake_is_owned_by(&row, GetUserId()))
+		return;
+	bifang_options_get(bifang_lake_writer(&row), &of_writer);
+	hidden = bifang_files_show_more(&of_writer, true, point->table);
+	if (hidden != NULL)
+		refuse_table(&row, hidden);
 }
 
 static Datum

@@ -51,7 +51,9 @@ is(eve("SELECT * FROM bifang.$_"), 42501, "a stranger cannot call $_")
 	for q{serve_manifest('lake', 'hr', 'salaries')}, q{serve_ranges('lake', 'hr', 'salaries', 1, '0-0', 100)}, q{drop_table('lake', 'hr', 'salaries')},
 	q{rename_table('lake', 'hr', 'salaries', 'eve', 'taken')}, q{copy_query('lake', 'eve.x', 'SELECT 1 AS id', '{"namespace": "hr", "table": "salaries"}')};
 unlike(error_of(q{SET ROLE eve; SET client_min_messages = notice; BEGIN;} . name_for('x', 'salarie')), qr/salaries/x, "a hint names no other role's table");
-is(dba(q{BEGIN; GRANT pg_read_all_data TO eve; SET ROLE eve; SELECT count(*) > 0 FROM bifang.serve_manifest('lake', 'hr', 'salaries')}), 't', 'pg_read_all_data may be served');
+is(dba(q{BEGIN; GRANT USAGE ON SCHEMA hr TO eve; GRANT SELECT ON hr.salaries TO eve; ALTER TABLE hr.salaries SET (time_travel = 'on'); SET ROLE eve; SELECT count(*) > 0 FROM bifang.serve_manifest('lake', 'hr', 'salaries')}), 't', 'a reader is served');
+like((outcome($node, q{BEGIN; GRANT USAGE ON SCHEMA hr TO eve; GRANT SELECT ON hr.salaries TO eve; ALTER TABLE hr.salaries SET (time_travel = 'off'); SET ROLE eve;
+	SELECT bifang.serve_manifest('lake', 'hr', 'salaries')}))[2], qr/permission\ denied\ to\ serve/x, 'but not if the table hides its deleted rows');
 
 # A stranger's foreign table waits for a name.
 my %arrivals = (
