@@ -131,6 +131,7 @@ sub store
 	sql(qq{CREATE EXTENSION bifang_fdw;
 		CREATE ROLE keeper; CREATE ROLE backup LOGIN;
 		GRANT SELECT ON ALL TABLES IN SCHEMA bifang TO backup; GRANT SELECT ON ALL SEQUENCES IN SCHEMA bifang TO backup;
+		CREATE ROLE operator; GRANT EXECUTE ON ALL ROUTINES IN SCHEMA bifang TO operator;
 		CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw;
 		CREATE SERVER outside FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse '$dir/lake', live_dir '$dir/live');
 		GRANT USAGE ON FOREIGN DATA WRAPPER bifang_fdw TO keeper; GRANT CREATE ON SCHEMA public TO keeper;

@@ -314,6 +314,8 @@ run_utility(PlannedStmt *planned, const char *text, bool is_read_only,
 		planned = bifang_replace_arguments(planned);
 	if (IsA(planned->utilityStmt, VacuumStmt))
 		translate = bifang_vacuum;
+	if (IsA(planned->utilityStmt, GrantStmt))
+		translate = bifang_skip_gone_grant;
 	if (translate == NULL || IsBinaryUpgrade ||
 		!OidIsValid(get_foreign_data_wrapper_oid("bifang_fdw", true)) ||
 		!translate(&u, copyObjectImpl(planned->utilityStmt)))

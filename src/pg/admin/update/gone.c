@@ -1,10 +1,16 @@
 /*
- * pg/admin/update/gone.c: the C functions that released update scripts declare, and that a later
- * script drops. CREATE FUNCTION fails unless the library has their symbols.
+ * pg/admin/update/gone.c: the objects that earlier releases had in the schema bifang.
+ *
+ * Their released scripts still declare the functions, and CREATE FUNCTION fails unless the library
+ * has the symbol. Their dumps can have privileges on any of these objects.
  */
-#include "postgres.h"
+#include "pg/admin/hooks.h"
 
+#include "catalog/namespace.h"
 #include "fmgr.h"
+#include "parser/parse_func.h"
+
+#include "pg/server/dump_script.h"
 
 #define GONE(name)                                                                    \
 	PG_FUNCTION_INFO_V1(name);                                                        \
@@ -17,3 +23,32 @@
 
 GONE(bifang_is_current)
 GONE(bifang_upgrade_mirror_schema)
+
+static bool
+is_gone(const GrantStmt *grant, Node *object)
+{
+	const List *name;
+
+	if (IsA(object, RangeVar))
+	{
+		const RangeVar *relation = (const RangeVar *) object;
+
+		return relation->schemaname != NULL && strcmp(relation->schemaname, "bifang") == 0 &&
+			   !OidIsValid(RangeVarGetRelid(relation, NoLock, true));
+	}
+	name = IsA(object, ObjectWithArgs) ? ((const ObjectWithArgs *) object)->objname : NIL;
+	return list_length(name) == 2 && strcmp(strVal(linitial(name)), "bifang") == 0 &&
+		   !OidIsValid(LookupFuncWithArgs(grant->objtype, (ObjectWithArgs *) object, true));
+}
+
+bool
+bifang_skip_gone_grant(const BifangUtility *u, Node *stmt)
+{
+	const GrantStmt *grant = castNode(GrantStmt, stmt);
+
+	if (list_length(grant->objects) != 1 || bifang_dump_form() == BIFANG_DUMP_NONE ||
+		!is_gone(grant, linitial(grant->objects)))
+		return false;
+	ereport(NOTICE, (errmsg("extension \"bifang_fdw\" has no such object, skipping")));
+	return true;
+}
