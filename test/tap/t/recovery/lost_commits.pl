@@ -33,7 +33,7 @@ sub create
 	sql("CREATE FOREIGN TABLE $t (id int NOT NULL, v int) SERVER lake OPTIONS ($options); SELECT bifang.set_property('$t', 'format-version', '$version')");
 	flushed($t, "INSERT INTO $t SELECT g, 0 FROM generate_series($_, 200, 2) g") for 1, 2;
 	flushed($t, "DELETE FROM $t WHERE id = 200");
-	return sql("CREATE FOREIGN TABLE $t (id int NOT NULL, v int) SERVER served OPTIONS (namespace 'public')", 'other');
+	return sql("CREATE FOREIGN TABLE $t (id int NOT NULL, v int) SERVER served OPTIONS (namespace 'public', table '$t')", 'other');
 }
 
 # Runs statements, and returns the files that they have added to the table.
@@ -103,7 +103,7 @@ repair('rewritten');
 is(rows('rewritten'), '199|19900|0', 'it is taken back with that commit');
 
 sql(q{CREATE FOREIGN TABLE only_commit (id int, v int) SERVER lake});
-unlink files_of(only_commit => q{CREATE FOREIGN TABLE only_commit (id int, v int) SERVER served OPTIONS (namespace 'public'); INSERT INTO only_commit VALUES (1, 1)}, 'other');
+unlink files_of(only_commit => q{CREATE FOREIGN TABLE only_commit (id int, v int) SERVER served OPTIONS (namespace 'public', table 'only_commit'); INSERT INTO only_commit VALUES (1, 1)}, 'other');
 like(repair('only_commit'), qr/is\ taken\ back/x, "a table's first commit is taken back");
 is(flushed(only_commit => 'INSERT INTO only_commit VALUES (2, 2)') . rows('only_commit'), '1|2|2', 'and the table begins again');
 
