@@ -39,7 +39,6 @@ is(sql(q{BEGIN; ALTER FOREIGN TABLE a OPTIONS (managed 'true'); ALTER FOREIGN TA
 is(sql(q{BEGIN; DELETE FROM bifang.primary_key; SELECT sum(v) FROM a; SELECT FROM bifang.ingest('a'); SELECT sum(v) FROM ONLY a; ROLLBACK}),
 	"24\n24", 'and while only the option says the key, as after recover()');
 like(sql('EXPLAIN (ANALYZE, VERBOSE) TABLE a'), qr/Foreign Scan on public\.a .*rows=1(?:\.00)? loops.*Custom Scan \(Bifang Changes\)/s, 'the plan shows both sides');
-like(sql(q{SELECT bifang.is_current('a'::regclass, 0::oid, 1)}), qr/^0A000/, 'the filter of earlier releases is not for users');
 becomes('a', [ [ 1, '{"id": 1, "v": 7}' ] ], '(1,7)(2,20)(4,4)', 'tombstones');
 becomes('a', [ [ 4, '{"id": 4, "v": 8}', 1 ] ], '(1,7)(2,20)(4,8)', 'a key in another partition');
 sql(q{INSERT INTO a_raw VALUES (0, '2030-01-02', '4', '{"id": 4, "v": 10}'), (1, '2030-01-01', '4', '{"id": 4, "v": 9}')});

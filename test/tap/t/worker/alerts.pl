@@ -107,7 +107,8 @@ $node->safe_psql('old', q{INSERT INTO t VALUES (1); DELETE FROM bifang.work;
 worker('on');
 $node->poll_query_until('postgres', q{SELECT sum(failing_tables) = 1 FROM bifang.activity WHERE database = 'old'}) or die 'no pause';
 $node->safe_psql('old', q{CREATE FUNCTION end_update(text) RETURNS void LANGUAGE C STRICT AS 'bifang_fdw', 'bifang_end_update';
-	SELECT end_update(extversion) FROM pg_extension WHERE extname = 'bifang_fdw'});
+	BEGIN; UPDATE pg_extension SET extversion = extversion WHERE extname = 'bifang_fdw';
+	SELECT end_update(extversion) FROM pg_extension WHERE extname = 'bifang_fdw'; COMMIT});
 ok($node->poll_query_until('old', 'SELECT unpublished_rows = 0 AND alert IS NULL FROM bifang.lag'), 'the update ends the pauses of failed jobs');
 
 # ---- the history ----
