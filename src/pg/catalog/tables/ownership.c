@@ -229,7 +229,8 @@ bifang_likely_writer(const BifangLakeTable *row, const List *relids)
 
 		if (!bifang_binding_options(relid, &o) || !(o.managed || bifang_options_show_present(&o)))
 			continue;
-		rank = 4 * o.managed + 2 * !o.read_only + (o.serverid == serverid);
+		rank = 8 * o.managed + 4 * !o.read_only + 2 * (o.serverid == serverid) +
+			   bifang_name_equal(bifang_name_of_relation(relid), (BifangName){row->ns, row->name});
 		if (rank > best_rank)
 			best = relid;
 		best_rank = Max(best_rank, rank);

@@ -67,8 +67,9 @@ extern List *bifang_bound_tables(const BifangLakeTable *row);
 /* Returns those of them that belong to one server. */
 extern List *bifang_tables_bound_to(const BifangLakeTable *row, Oid serverid);
 /*
- * Chooses among foreign tables that no record tells apart: the managed one, or else the first that
- * is not read-only, or else the first. Returns InvalidOid if none shows the present rows.
+ * Chooses among foreign tables that no record tells apart: the managed one, or else one that
+ * is not read-only. Among equals, the lake table's namesake comes before the oldest, because a dump
+ * creates tables in the order of their names. Returns InvalidOid if none shows the present rows.
  */
 extern Oid bifang_likely_writer(const BifangLakeTable *row, const List *relids);
 

@@ -182,7 +182,9 @@ dba('CREATE DATABASE former');
 $database = 'former';
 dba(qq{CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse '$dir/former'); CREATE SCHEMA hr;
 	GRANT ALL ON SCHEMA hr TO ann, eve; GRANT USAGE ON FOREIGN SERVER lake TO ann; CREATE TABLE hr.main USING bifang AS SELECT 1 AS id; ALTER TABLE hr.main OWNER TO ann;}
-	. dumped('hr.also', 'main') . dumped('hr.hers', 'main') . 'ALTER TABLE hr.hers OWNER TO eve;');
+	. dumped('hr.also', 'main') . dumped('hr.hers', 'main') . 'ALTER TABLE hr.hers OWNER TO eve;'
+	. 'CREATE FOREIGN TABLE hr.plain (id int) SERVER lake; INSERT INTO hr.plain VALUES (1); ALTER TABLE hr.plain OWNER TO ann;');
+dba(dumped('hr.before', 'plain') . 'ALTER TABLE hr.before OWNER TO eve');
 dba(q{UPDATE bifang.table_alias SET catalog_name = 'lake'});
 sub managed_writes
 {
@@ -194,6 +196,7 @@ dba('CREATE DATABASE converted');
 my $warnings = (run_command([ 'sh', '-c', q{pg_dump former | psql -q converted && psql -c 'SELECT bifang.adopt(force => true)' converted} ]))[1];
 $database = 'converted';
 managed_writes('... also after a restore');
+is(ann('TABLE hr.plain') . q{ } . eve('TABLE hr.before'), '1 42501', '... in which no stranger wins by the order of names');
 like($warnings, qr/hr[.]also\ is\ a\ read-only.*hr[.]hers\ cannot\ read/sx, '... which names the tables that lose rights');
 
 done_testing();
