@@ -4,19 +4,11 @@
 #include "pg/facade/calls.h"
 
 #include "miscadmin.h"
-#include "nodes/makefuncs.h"
 #include "nodes/nodeFuncs.h"
 
 #include "pg/facade/internal.h"
 #include "pg/server/dependence.h"
 #include "pg/server/lists.h"
-
-Const *
-bifang_function_constant(Oid function)
-{
-	return makeConst(REGPROCEDUREOID, -1, InvalidOid, sizeof(Oid), ObjectIdGetDatum(function),
-					 false, true);
-}
 
 static bool
 find_calls(Node *node, List **calls)

@@ -6,6 +6,8 @@
 
 #include "postgres.h"
 
+#include "catalog/pg_type.h"
+#include "nodes/makefuncs.h"
 #include "nodes/primnodes.h"
 #include "utils/rel.h"
 
@@ -19,7 +21,12 @@
  */
 extern Oid bifang_facade_function(const char *name);
 /* Returns the argument by which a replacement knows the function that it stands for. */
-extern Const *bifang_function_constant(Oid function);
+static inline Const *
+bifang_function_constant(Oid function)
+{
+	return makeConst(REGPROCEDUREOID, -1, InvalidOid, sizeof(Oid), ObjectIdGetDatum(function),
+					 false, true);
+}
 /* Each pair tests for a kind of function, and replaces a call of it where it can (calls.h). */
 extern bool bifang_is_size_function(Oid function);
 extern void bifang_replace_size_call(FuncExpr *call);

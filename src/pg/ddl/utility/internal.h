@@ -73,6 +73,9 @@ extern void bifang_utility_pass_with_steps(const BifangUtility *u, void *stmt, B
  * the statement. Otherwise they run after it.
  */
 extern bool bifang_utility_starts_within(void);
+/* Runs the steps of a translated statement in an event trigger. Returns false for any other
+ * statement. */
+extern bool bifang_utility_follow_typed(FunctionCallInfo fcinfo);
 
 /* Each function below that takes a `Node *stmt` and returns bool is a BifangTranslation. */
 

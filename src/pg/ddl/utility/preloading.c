@@ -15,6 +15,8 @@
 #include "pg/server/lists.h"
 #include "pg/server/preload.h"
 
+PG_FUNCTION_INFO_V1(bifang_on_typed_command);
+
 PG_FUNCTION_INFO_V1(bifang_check_preloading);
 
 static void
@@ -85,5 +87,17 @@ bifang_check_preloading(PG_FUNCTION_ARGS)
 {
 	bifang_check_event(fcinfo, "bifang.check_preloading()");
 	bifang_utility_check_preloading(((const EventTriggerData *) fcinfo->context)->parsetree);
+	PG_RETURN_NULL();
+}
+
+/* A session's first statement has no hook without preloading, so this trigger translates a DROP. */
+Datum
+bifang_on_typed_command(PG_FUNCTION_ARGS)
+{
+	const EventTriggerData *data = (const EventTriggerData *) fcinfo->context;
+
+	if (!bifang_utility_follow_typed(fcinfo) && !bifang_is_preloaded() &&
+		IsA(data->parsetree, DropStmt) && strcmp(data->event, "ddl_command_start") == 0)
+		bifang_utility_drop_within((DropStmt *) data->parsetree);
 	PG_RETURN_NULL();
 }

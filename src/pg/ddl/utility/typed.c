@@ -22,12 +22,10 @@
 
 #include "pg/ddl/options/alter.h"
 #include "pg/server/lists.h"
-#include "pg/server/preload.h"
 
 #define START_TRIGGER "~bifang_on_typed_start"
 
 PG_FUNCTION_INFO_V1(bifang_show_typed_tag);
-PG_FUNCTION_INFO_V1(bifang_on_typed_command);
 
 typedef struct Passing
 {
@@ -137,17 +135,14 @@ fire_others(const Passing *p, EventTriggerEvent event, EventTriggerData data)
 	}
 }
 
-Datum
-bifang_on_typed_command(PG_FUNCTION_ARGS)
+bool
+bifang_utility_follow_typed(FunctionCallInfo fcinfo)
 {
 	Passing *p = passing_of(fcinfo);
 	const EventTriggerData *data = (const EventTriggerData *) fcinfo->context;
 
-	if (p == NULL && !bifang_is_preloaded() && IsA(data->parsetree, DropStmt) &&
-		strcmp(data->event, "ddl_command_start") == 0)
-		bifang_utility_drop_within((DropStmt *) data->parsetree);
 	if (p == NULL)
-		PG_RETURN_NULL();
+		return false;
 	if (strcmp(data->event, "ddl_command_start") == 0)
 	{
 		fire_others(p, EVT_DDLCommandStart, *data);
@@ -160,5 +155,5 @@ bifang_on_typed_command(PG_FUNCTION_ARGS)
 		run_step(p, &p->todo.finish);
 		fire_others(p, EVT_DDLCommandEnd, *data);
 	}
-	PG_RETURN_NULL();
+	return true;
 }

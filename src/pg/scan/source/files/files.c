@@ -11,6 +11,7 @@
 #include "pg/catalog/cache.h"
 #include "pg/scan/source/files/internal.h"
 #include "pg/scan/source/location.h"
+#include "pg/scan/source/tree.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 

@@ -19,6 +19,7 @@
 #include "pg/catalog/show.h"
 #include "pg/convert/typemap.h"
 #include "pg/scan/source/location.h"
+#include "pg/scan/source/tree.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"

@@ -46,15 +46,6 @@ extern BfType bifang_hive_type(Oid typid, int32 typmod);
 extern bool
 bifang_hive_value(BfArena *a, const BfHiveKey *key, Oid typid, int32 typmod, BfValue *out);
 
-/* tree.c */
-/* The sorted files of the location, of any content. Raises if there is none, or if they are not
- * plain. */
-extern List *bifang_files_of(BifangListing *listing, const BifangOptions *o);
-/* Reports at `elevel` and returns false if one of the sorted files belongs to a Delta Lake, Hudi or
- * Iceberg table, unless the option raw_files is set. */
-extern bool
-bifang_files_check_plain(BifangListing *listing, const BifangOptions *o, List *paths, int elevel);
-
 /* columns.c */
 /* Returns the field to ask the file's reader for, for each column, and sets BfFileRead.declared. */
 extern BfSchema *bifang_files_columns(BfArena *a, const BifangOptions *o, const BfOpenFile *file,

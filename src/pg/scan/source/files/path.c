@@ -7,6 +7,7 @@
 #include "pg/catalog/option/options.h"
 #include "pg/catalog/store/access.h"
 #include "pg/scan/source/location.h"
+#include "pg/scan/source/tree.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"

@@ -1,7 +1,7 @@
 /*
- * pg/scan/source/files/tree.c: which of a location's files may be read as plain files.
+ * pg/scan/source/tree.c: see tree.h.
  */
-#include "pg/scan/source/files/internal.h"
+#include "pg/scan/source/tree.h"
 
 #include "pg/scan/source/location.h"
 #include "pg/scan/source/walk.h"

@@ -1,13 +1,13 @@
 /*
- * pg/scan/source/files/old_location.c: see pg/scan/source/old_location.h.
+ * pg/scan/source/old_location.c: see old_location.h.
  */
 #include "pg/scan/source/old_location.h"
 
 #include "lib/stringinfo.h"
 
 #include "pg/catalog/store/access.h"
-#include "pg/scan/source/files/internal.h"
 #include "pg/scan/source/location.h"
+#include "pg/scan/source/tree.h"
 #include "read/format/patterns.h"
 
 static char *
