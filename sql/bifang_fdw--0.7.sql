@@ -985,6 +985,11 @@ CREATE FUNCTION bifang.is_bound("table" oid) RETURNS boolean
 COMMENT ON FUNCTION bifang.is_bound(oid) IS
 	'True if a foreign table names a lake table that it may read. The view bifang.tables uses it.';
 
+CREATE FUNCTION bifang.is_writer("table" oid) RETURNS boolean
+	LANGUAGE C STABLE STRICT AS 'MODULE_PATHNAME', 'bifang_table_is_writer';
+COMMENT ON FUNCTION bifang.is_writer(oid) IS
+	'True if a foreign table writes its lake table. The views show that one before a second name.';
+
 CREATE FUNCTION bifang.owns_lake_table(table_id bigint) RETURNS boolean
 	LANGUAGE C STABLE STRICT AS 'MODULE_PATHNAME', 'bifang_user_owns_lake_table';
 COMMENT ON FUNCTION bifang.owns_lake_table(bigint) IS
@@ -1965,7 +1970,7 @@ FROM (
 	FROM bifang.bound_table b
 	WHERE b.table_id IN (SELECT k.table_id FROM bifang.consumer k)
 		AND (pg_catalog.has_table_privilege(b.relid, 'SELECT') OR pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE'))
-	ORDER BY b.table_id, pg_catalog.has_table_privilege(b.relid, 'SELECT') DESC NULLS LAST, b.relid
+	ORDER BY b.table_id, pg_catalog.has_table_privilege(b.relid, 'SELECT') DESC NULLS LAST, bifang.is_writer(b.relid) DESC NULLS LAST, b.relid
 ) t, bifang.lag_consumers(t.foreign_table) c;
 COMMENT ON VIEW bifang.consumers IS 'The consumers of the tables that the current role may read, and how far each is behind.';
 COMMENT ON COLUMN bifang.consumers.foreign_table IS 'The table, and the name of its consumer.';
@@ -2127,7 +2132,7 @@ FROM (
 		NULL::text AS uncopied
 	FROM bifang.bound_table b
 	WHERE b.may_use OR pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE')
-	ORDER BY b.table_id, pg_catalog.has_table_privilege(b.relid, 'SELECT') DESC NULLS LAST, b.relid)
+	ORDER BY b.table_id, pg_catalog.has_table_privilege(b.relid, 'SELECT') DESC NULLS LAST, bifang.is_writer(b.relid) DESC NULLS LAST, b.relid)
 	UNION ALL
 	-- A source whose first copy fails has no lake table.
 	SELECT -1, c.target_schema::text::varchar(255), coalesce(c.source_name, '*')::varchar(255), NULL, false, NULL, c.error

@@ -11,6 +11,7 @@
 #include "utils/acl.h"
 #include "utils/lsyscache.h"
 
+#include "pg/catalog/hidden_history.h"
 #include "pg/catalog/rows/mapper.h"
 #include "pg/catalog/show.h"
 #include "pg/catalog/travel.h"
@@ -66,7 +67,7 @@ bifang_consumed_table(Oid relid)
 		o->changes_since != NULL)
 		refuse_table(relid, "Its options select a part of the lake table's history.",
 					 "Use a foreign table without such options.");
-	if (!o->time_travel)
+	if (bifang_hides_history(o))
 		refuse_table(relid, "Its option \"time_travel\" is off, which hides deleted rows.",
 					 "The table's owner can switch the option on.");
 	return bifang_options_at_present(o);

@@ -10,6 +10,7 @@
 #include "utils/lsyscache.h"
 
 #include "iceberg/table/columns.h"
+#include "pg/catalog/hidden_history.h"
 #include "pg/catalog/tables/subsets.h"
 #include "pg/ddl/columns/follow.h"
 #include "pg/server/encoding.h"
@@ -52,7 +53,7 @@ bifang_files_show_more(const BifangOptions *o, bool is_writer, const BfIceTable 
 	const char *name = get_rel_name(o->relid);
 	const char *column = bifang_hidden_column(o->relid, ice->schema);
 
-	if (!o->time_travel)
+	if (bifang_hides_history(o))
 		return psprintf("Foreign table %s has time_travel off, and the files show deleted rows.",
 						name);
 	if (column != NULL)

@@ -20,6 +20,7 @@
 
 #include "pg/catalog/consumers.h"
 #include "pg/catalog/key/key.h"
+#include "pg/catalog/tables/bound.h"
 #include "pg/catalog/tables/created.h"
 #include "pg/catalog/tables/sizes.h"
 #include "pg/catalog/work/bad_records.h"
@@ -260,7 +261,8 @@ bifang_drop_table(PG_FUNCTION_ARGS)
 	Drop d;
 
 	bifang_name_arguments("bifang.drop_table()", fcinfo, &o);
-	bifang_check_server_owner(o.serverid);
+	if (!bifang_find_named(&o, &row) || !bifang_owner_may_remove(&o, &row))
+		bifang_check_server_owner(o.serverid);
 	/* A missing table is reported when it is locked. */
 	if (!bifang_lookup_or_attach(&o, &row) && replace_waiting_drop(&o, PG_GETARG_BOOL(3)))
 		PG_RETURN_VOID();
@@ -269,7 +271,8 @@ bifang_drop_table(PG_FUNCTION_ARGS)
 		bifang_automatic_discard(managed);
 	bifang_table_lock(&o, BIFANG_TABLE_DROP, &row);
 	/* Who was let use the tables may not take them from their owner. */
-	bifang_check_server_owner(bifang_catalog_named(&o, row.catalog).owner);
+	if (!bifang_owner_may_remove(&o, &row))
+		bifang_check_server_owner(bifang_catalog_named(&o, row.catalog).owner);
 	bifang_refuse_running_insert(&row);
 	refuse_ambiguous_name(&row);
 	d = begin_drop(&o, &row);
@@ -378,6 +381,13 @@ refuse_wiped(const BifangLakeTable *row)
 	bifang_arena_free(arena);
 }
 
+static void
+check_may_undrop(const BifangOptions *o, const BifangDropped *d)
+{
+	if (d == NULL || !bifang_owner_may_remove(o, &d->table))
+		bifang_check_server_owner(o->serverid);
+}
+
 Datum
 bifang_undrop_table(PG_FUNCTION_ARGS)
 {
@@ -389,7 +399,8 @@ bifang_undrop_table(PG_FUNCTION_ARGS)
 
 	bifang_require_preloading("lake tables");
 	bifang_name_arguments("bifang.undrop_table()", fcinfo, &o);
-	bifang_check_server_owner(o.serverid);
+	check_may_undrop(&o,
+					 bifang_dropped_last(bifang_catalog_of(&o).name, (BifangName){o.ns, o.table}));
 	bifang_check_catalog_owner(&o);
 	bifang_refuse_outside(&o, "bifang.undrop_table()");
 	/* After DROP SERVER the catalog's name may be taken by a stranger. */
@@ -401,6 +412,7 @@ bifang_undrop_table(PG_FUNCTION_ARGS)
 	if (d != NULL)
 	{
 		(void) bifang_lock_table(d->table.id, BIFANG_TABLE_DROP);
+		check_may_undrop(&o, d);
 		owner = bifang_lake_owner(&d->table);
 	}
 	if (d == NULL || !bifang_dropped_take(d))

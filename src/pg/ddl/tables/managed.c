@@ -8,6 +8,7 @@
 #include "pg/ddl/tables/managed.h"
 
 #include "foreign/foreign.h"
+#include "miscadmin.h"
 #include "utils/lsyscache.h"
 
 #include "pg/catalog/option/options.h"
@@ -44,6 +45,13 @@ bifang_check_catalog_owner(const BifangOptions *o)
 		bifang_check_server_owner(c.owner);
 }
 
+bool
+bifang_owner_may_remove(const BifangOptions *o, const BifangLakeTable *row)
+{
+	return !bifang_options_outside(o) && bifang_catalog_of(o).standing == BIFANG_CATALOG_OWN &&
+		   bifang_lake_is_owned_by(row, GetUserId());
+}
+
 void
 bifang_check_new_owner(Oid relid)
 {
@@ -51,7 +59,7 @@ bifang_check_new_owner(Oid relid)
 	BifangLakeTable row;
 	const bool found = bifang_find_bound(relid, &o, &row);
 
-	if (!found || !bifang_restored_table_has(relid, &row))
+	if (!found || !(bifang_restored_table_has(relid, &row) || bifang_owner_may_remove(&o, &row)))
 		bifang_check_server_owner(GetForeignTable(relid)->serverid);
 	if (found)
 		bifang_check_catalog_owner(&o);

@@ -15,6 +15,11 @@
  */
 extern void bifang_check_catalog_owner(const BifangOptions *o);
 /*
+ * True if the user owns the lake table, in the server's own catalog. Any other table is for the
+ * server's owner to drop, to bring back or to make managed.
+ */
+extern bool bifang_owner_may_remove(const BifangOptions *o, const BifangLakeTable *row);
+/*
  * Checks a foreign table that claims a lake table which it did not make. The current user must be
  * allowed to call bifang.drop_table(), or be restoring its own table. Raises otherwise.
  */

@@ -31,6 +31,7 @@
 #include "pg/server/version.h"
 
 PG_FUNCTION_INFO_V1(bifang_is_bound);
+PG_FUNCTION_INFO_V1(bifang_table_is_writer);
 PG_FUNCTION_INFO_V1(bifang_user_owns_lake_table);
 
 static bool
@@ -286,6 +287,15 @@ bifang_is_bound(PG_FUNCTION_ARGS)
 	BifangOptions o;
 
 	PG_RETURN_BOOL(find_lake_table(PG_GETARG_OID(0), &o, &row) && bifang_may_read_lake(&o, &row));
+}
+
+Datum
+bifang_table_is_writer(PG_FUNCTION_ARGS)
+{
+	BifangLakeTable row;
+	BifangOptions o;
+
+	PG_RETURN_BOOL(find_lake_table(PG_GETARG_OID(0), &o, &row) && bifang_is_writer(o.relid, &row));
 }
 
 Datum

@@ -16,7 +16,6 @@
 #include "pg/server/preload.h"
 
 PG_FUNCTION_INFO_V1(bifang_on_typed_command);
-
 PG_FUNCTION_INFO_V1(bifang_check_preloading);
 
 static void

@@ -150,6 +150,7 @@ my %functions = (
 	'progress_rows()' => [ 'progress_rows()', all => 'none' ],
 	'catalog_of(oid)' => [ q{catalog_of((SELECT oid FROM pg_foreign_server WHERE srvname = 'lake'))}, %open ],
 	'is_listed(oid)' => [ q{is_listed('v.t'::regclass)}, %open ],
+	'is_writer(oid)' => [ q{is_writer('v.t'::regclass)}, %open ],
 	'is_bound(oid)' => [ q{is_bound('v.t'::regclass)}, %open ],
 	'owns_lake_table(bigint)' => [ 'owns_lake_table(3) owns WHERE owns', all => 'none' ],
 	'rest_request(text,text,jsonb,bytea)' => [ q{rest_request('lake', 'loadTable', '{"namespace": ["v"], "table": "t"}') WHERE status = 200}, all => 'none' ],

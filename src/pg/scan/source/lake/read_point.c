@@ -20,6 +20,7 @@
 
 #include "iceberg/commit/commit.h"
 #include "pg/catalog/show.h"
+#include "pg/catalog/hidden_history.h"
 #include "pg/catalog/travel.h"
 #include "pg/scan/source/lake/internal.h"
 #include "pg/scan/follow/follow.h"
@@ -47,7 +48,7 @@ table_of(Oid relid)
 						errmsg("partitioned table \"%s\" has no read point", get_rel_name(relid)),
 						errhint("Take the read points of its partitions in one statement.")));
 	o = linitial(bifang_show_lake_tables(relid));
-	if (!bifang_options_own(o) || !o->time_travel)
+	if (!bifang_options_own(o) || bifang_hides_history(o))
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("foreign table \"%s\" has no read points", get_rel_name(relid)),
 						errdetail("They need a table that this database writes, with option "
