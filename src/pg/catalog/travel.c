@@ -13,6 +13,7 @@
 #include "pg/server/settings.h"
 
 BifangRowUse bifang_row_use = BIFANG_ROWS_RETURNED;
+Oid bifang_travel_checked_partition = InvalidOid;
 
 static const BifangTravel no_travel = {0};
 
@@ -41,7 +42,8 @@ bifang_travel_of(const BifangOptions *o)
 	if (!bifang_travel_is_on())
 		return no_travel;
 	return (BifangTravel){copy_or_null(bifang_as_of_snapshot), copy_or_null(bifang_as_of_timestamp),
-						  copy_or_null(bifang_ref), copy_or_null(bifang_changes_since)};
+						  copy_or_null(bifang_ref), copy_or_null(bifang_changes_since),
+						  bifang_setters};
 }
 
 void
@@ -77,27 +79,54 @@ setting_name(const BifangOptions *o)
 	return travel.ref != NULL ? "bifang.ref" : "bifang.changes_since";
 }
 
-/* Maintenance runs a table owner's code in the session of a superuser. That code can change the
- * settings too, so its role must own the table as well. */
 bool
 bifang_travel_is_owner(Oid relid)
 {
 	const Oid owner = bifang_relation_owner(relid);
 
-	return has_privs_of_role(GetOuterUserId(), owner) &&
-		   (!InSecurityRestrictedOperation() || has_privs_of_role(GetUserId(), owner));
+	return has_privs_of_role(GetOuterUserId(), owner) && has_privs_of_role(GetUserId(), owner) &&
+		   !InSecurityRestrictedOperation();
+}
+
+static void
+check_owner(const BifangOptions *o, Oid role)
+{
+	if (OidIsValid(role) && !has_privs_of_role(role, bifang_relation_owner(o->relid)))
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
+			 errmsg("must be owner of table \"%s\" to use time travel", get_rel_name(o->relid)),
+			 role == GetOuterUserId()
+				 ? errdetail("%s is set.", setting_name(o))
+				 : errdetail("%s was set by a function that ran as another role.", setting_name(o)),
+			 errhint("RESET it. The owner can show an earlier state through a foreign table "
+					 "with the option of that name.")));
+}
+
+static void
+check_unrestricted(const BifangOptions *o)
+{
+	if (!InSecurityRestrictedOperation() || o->relid == bifang_travel_checked_partition)
+		return;
+	/* A statement that stores its rows has a more helpful error. */
+	bifang_travel_check_use(o, false);
+	ereport(ERROR,
+			(errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
+			 errmsg("cannot use time travel on table \"%s\" within security-restricted operation",
+					get_rel_name(o->relid)),
+			 errdetail("%s is set.", setting_name(o)),
+			 errhint("RESET it, or read from a foreign table with the option of that name.")));
 }
 
 void
 bifang_travel_check_allowed(const BifangOptions *o)
 {
-	if (!bifang_travel_is_owner(o->relid))
-		ereport(ERROR,
-				(errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
-				 errmsg("must be owner of table \"%s\" to use time travel", get_rel_name(o->relid)),
-				 errdetail("%s is set.", setting_name(o)),
-				 errhint("RESET it. The owner can show an earlier state through a foreign table "
-						 "with the option of that name.")));
+	const BifangSetters setters = bifang_travel_of(o).setters;
+
+	check_owner(o, GetOuterUserId());
+	for (int i = 0; i < BIFANG_TRAVEL_SETTINGS; i++)
+		check_owner(o, setters.roles[i]);
+	check_unrestricted(o);
 	if (!o->time_travel)
 		ereport(ERROR,
 				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),

@@ -3,7 +3,9 @@
  *
  * Any role can set bifang.as_of_snapshot, as_of_timestamp, ref and changes_since, and they also
  * reach the scans inside functions, triggers, views and policies. So they move only the tables that
- * the session's own role owns, and a scan of any other table fails.
+ * the session's own role owns, and a scan of any other table fails. A role whose code has set
+ * one of them must own the table too. Maintenance runs any role's code in a superuser's session, so
+ * nothing travels in a security-restricted operation.
  */
 #ifndef BIFANG_PG_CATALOG_TRAVEL_H
 #define BIFANG_PG_CATALOG_TRAVEL_H
@@ -11,6 +13,7 @@
 #include "postgres.h"
 
 #include "pg/catalog/option/options.h"
+#include "pg/server/setters.h"
 
 /* The values of the settings; NULL where one is empty. */
 typedef struct BifangTravel
@@ -19,6 +22,7 @@ typedef struct BifangTravel
 	const char *timestamp;
 	const char *ref;
 	const char *changes_since;
+	BifangSetters setters;
 } BifangTravel;
 
 /* True if one of the settings is on. They count as off for pg_dump, which dumps the present. */
@@ -38,10 +42,13 @@ extern void bifang_travel_keep(BifangOptions *o);
 /* Makes the options disregard the settings. */
 extern void bifang_travel_ignore(BifangOptions *o);
 
-/* True if the session's own role, as SET ROLE leaves it, has the privileges of the table's owner.
- */
+/* The partition whose earlier rows are being compared with its bounds, as its owner. It may travel
+ * in that security-restricted operation. */
+extern Oid bifang_travel_checked_partition;
+
+/* True if both the session's own role and the current one have the table owner's privileges. */
 extern bool bifang_travel_is_owner(Oid relid);
-/* Raises unless the session's role owns the table, and the table's option time_travel is on. */
+/* Raises unless the settings may move the table, and the table's option time_travel is on. */
 extern void bifang_travel_check_allowed(const BifangOptions *o);
 
 /* What the running statement, and those that have called it, do with the rows that they read. */

@@ -257,11 +257,12 @@ on_executor_start(QueryDesc *query, int eflags)
 	WITH_ROW_USE(bifang_row_use_of(query), start_executor(query, eflags));
 }
 
-/* A parallel worker would not know that the rows of its scans are stored. */
+/* A parallel worker would not know that the rows of its scans are stored, or who has set a setting.
+ */
 static void
 run_executor(QueryDesc *query, BIFANG_RUN_PARAMETERS)
 {
-	const bool runs_alone = bifang_row_use != BIFANG_ROWS_RETURNED &&
+	const bool runs_alone = (bifang_row_use != BIFANG_ROWS_RETURNED || bifang_setters_exist()) &&
 							query->plannedstmt->parallelModeNeeded && bifang_travel_is_on();
 	const int level = runs_alone ? NewGUCNestLevel() : 0;
 

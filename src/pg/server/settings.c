@@ -8,13 +8,13 @@
 #include "catalog/namespace.h"
 #include "utils/datetime.h"
 #include "utils/guc.h"
-#include "utils/plancache.h"
 #include "utils/rls.h"
 #include "utils/timestamp.h"
 
 #include "base/names.h"
 #include "kernels/kernels.h"
 #include "pg/server/host.h"
+#include "pg/server/setters.h"
 #include "scan/position.h"
 #include "store/test/test.h"
 #include "pg/server/version.h"
@@ -43,14 +43,6 @@ assign_simd(bool value, void *extra)
 	bf_kernels_use_simd(value);
 }
 
-/* A plan for current rows may have left a table out because of its constraints. */
-static void
-assign_point(const char *value, void *extra)
-{
-	if (value[0] != '\0')
-		ResetPlanCache();
-}
-
 /* What is set is looked at in configuration files too, at a start and without a transaction: these
  * say no and raise nothing, where the types' own functions raise. */
 
@@ -60,8 +52,6 @@ check_snapshot(char **value, void **extra, GucSource source)
 	const char *from = *value;
 	char *end;
 
-	(void) extra;
-	(void) source;
 	if (from[0] == '\0')
 		return true;
 	errno = 0;
@@ -71,7 +61,7 @@ check_snapshot(char **value, void **extra, GucSource source)
 		GUC_check_errdetail("A snapshot is named by its number, a bigint.");
 		return false;
 	}
-	return true;
+	return bifang_setters_note(value, extra, source);
 }
 
 static bool
@@ -125,10 +115,8 @@ is_timestamp(const char *text)
 static bool
 check_timestamp(char **value, void **extra, GucSource source)
 {
-	(void) extra;
-	(void) source;
 	if ((*value)[0] == '\0' || is_timestamp(*value))
-		return true;
+		return bifang_setters_note(value, extra, source);
 	GUC_check_errdetail("It is read as a value of type timestamp with time zone.");
 	return false;
 }
@@ -148,7 +136,7 @@ check_position(char **value, void **extra, GucSource source)
 	good = bf_position_parse(arena, *value, &tables, &n, &err) != BF_ERR_CORRUPT;
 	bifang_arena_free(arena);
 	if (good)
-		return true;
+		return bifang_setters_note(value, extra, source);
 	GUC_check_errmsg("changes_since is not a valid position: %s", err.text);
 	GUC_check_errhint("Use a result of bifang.position().");
 	return false;
@@ -182,8 +170,7 @@ define(const BfSetting *s)
 		[BF_SETTING_CHECK_LAG_ACTION] = check_lag_action,
 	};
 	void *value = (char *) &bifang_settings + s->offset;
-	const bool is_point = value == &bifang_as_of_snapshot || value == &bifang_as_of_timestamp ||
-						  value == &bifang_ref || value == &bifang_changes_since;
+	const GucStringCheckHook check = value == &bifang_ref ? bifang_setters_note : checks[s->check];
 	GucContext who = s->configured					 ? PGC_SIGHUP
 					 : s->seconds || s->administered ? PGC_SUSET
 													 : PGC_USERSET;
@@ -201,8 +188,8 @@ define(const BfSetting *s)
 								NULL, NULL, NULL);
 	else
 		DefineCustomStringVariable(s->name, s->about, s->more, value,
-								   s->initial != NULL ? s->initial : "", who, 0, checks[s->check],
-								   is_point ? assign_point : NULL, NULL);
+								   s->initial != NULL ? s->initial : "", who, 0, check,
+								   bifang_setters_assign_hook(value), NULL);
 }
 
 void

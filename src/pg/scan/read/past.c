@@ -123,12 +123,32 @@ exceeds_bounds(Oid partition)
 	BifangSpiRows outside;
 
 	bifang_capture_set("constraint_exclusion", "off");
+	bifang_capture_set("max_parallel_workers_per_gather", "0");
 	outside = bifang_spi_run(&(BifangSpiQuery){
 		.sql = psprintf("SELECT FROM ONLY %s WHERE NOT (%s) LIMIT 1",
 						bifang_qualified_name(partition), TextDatumGetCString(bounds)),
 		.read_only = true});
 	bifang_become_again(caller);
 	return outside.n > 0;
+}
+
+static bool
+travels_beyond_bounds(Oid partition)
+{
+	const Oid outer = bifang_travel_checked_partition;
+	volatile bool exceeds = false;
+
+	bifang_travel_checked_partition = partition;
+	PG_TRY();
+	{
+		exceeds = exceeds_bounds(partition);
+	}
+	PG_FINALLY();
+	{
+		bifang_travel_checked_partition = outer;
+	}
+	PG_END_TRY();
+	return exceeds;
 }
 
 static void
@@ -138,7 +158,7 @@ check_bounds(Oid parent, Oid member, Snapshot snap)
 	BifangPoint point;
 
 	if (o != NULL && get_partition_qual_relid(member) != NULL && open_moved(o, snap, &point) &&
-		exceeds_bounds(member))
+		travels_beyond_bounds(member))
 		refuse_parent(parent, psprintf("Partition \"%s\" had rows outside its present bounds.",
 									   get_rel_name(member)));
 }
@@ -337,10 +357,15 @@ bifang_row_use_of(const QueryDesc *query)
 			   : BIFANG_ROWS_RETURNED;
 }
 
-/* These evaluate defaults, checks and expressions without a plan of their own. */
+/* A materialized view opens its tables when it plans. The other statements evaluate defaults,
+ * checks and expressions without a plan of their own. */
 BifangRowUse
 bifang_row_use_of_utility(const Node *stmt)
 {
+	if (IsA(stmt, RefreshMatViewStmt) ||
+		(IsA(stmt, CreateTableAsStmt) &&
+		 ((const CreateTableAsStmt *) stmt)->objtype == OBJECT_MATVIEW))
+		return BIFANG_ROWS_MATERIALIZED;
 	return (IsA(stmt, CopyStmt) && ((const CopyStmt *) stmt)->is_from) ||
 				   IsA(stmt, AlterTableStmt) || IsA(stmt, AlterDomainStmt) || IsA(stmt, IndexStmt)
 			   ? BIFANG_ROWS_WRITTEN

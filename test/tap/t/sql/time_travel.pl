@@ -66,6 +66,22 @@ is(at($before, 'ann', 'DECLARE c CURSOR FOR SELECT max(k) FROM keys; RESET bifan
 like(as('eve', "CREATE FUNCTION spy(int) RETURNS int IMMUTABLE LANGUAGE plpgsql SET bifang.as_of_timestamp = '$before' AS 'BEGIN RETURN (SELECT count(*) FROM public.keys); END';
 	CREATE TABLE bait (i int, j int); CREATE STATISTICS s ON (spy(i)) FROM bait; INSERT INTO bait VALUES (1); RESET ROLE; ANALYZE bait"),
 	$denied, 'a role\'s code does not travel in a superuser\'s maintenance');
+my $bait = q{CREATE TABLE bait (i int, j int); CREATE STATISTICS s ON (spy(i)) FROM bait; INSERT INTO bait VALUES (1); RESET ROLE};
+my $peek = q{RETURN length(public.secret('old'))};
+for my $name (sort keys %settings)
+{
+	my $set = "PERFORM set_config('bifang.$name', '$settings{$name}', true)";
+	my $spy = 'CREATE FUNCTION spy(int) RETURNS int LANGUAGE plpgsql';
+
+	like(as('eve', "$spy IMMUTABLE AS \$\$ BEGIN $set; $peek; END \$\$; $bait; ANALYZE bait"), $denied, "$name: nor through the owner's function");
+	like(as('eve', "$spy SECURITY DEFINER $_ END \$\$; SET LOCAL ROLE ann; SELECT spy(1)"), $denied, "$name: nor in the owner's session")
+		for "AS \$\$ BEGIN $set; $peek;", "SET bifang.$name = '$settings{$name}' AS \$\$ BEGIN $peek;",
+		"AS \$\$ BEGIN $set; $in_worker; PERFORM public.secret('old'); RETURN 1;";
+}
+like(as('eve', "CREATE FUNCTION spy(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS \$\$ BEGIN $peek; END \$\$; $bait; SET LOCAL bifang.as_of_timestamp = '$before'; ANALYZE bait"),
+	qr/^42501:.*security-restricted/x, 'nor by the superuser\'s own setting');
+is(as('ann', "CREATE FUNCTION mine() RETURNS int SECURITY DEFINER LANGUAGE plpgsql SET bifang.as_of_timestamp = '$before' AS \$\$ BEGIN $peek; END \$\$; RESET ROLE; SELECT mine()"),
+	6, 'the owner\'s function can set a time');
 like(at($before, 'ann', q{ALTER TABLE keys SET (time_travel = 'off'); TABLE keys}), qr/^55000:\ time\ travel\ is\ turned\ off/x, 'time_travel off refuses the owner');
 
 my $token = as('eve', q{SELECT token FROM bifang.read_point('keys')});
