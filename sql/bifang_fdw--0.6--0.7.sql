@@ -112,6 +112,40 @@ FROM (
 ) t
 WHERE t.table_name IS NOT NULL AND (t.iceberg_type IS NULL OR t.iceberg_type = 'TABLE');
 
+CREATE OR REPLACE FUNCTION bifang.check(OUT foreign_table regclass, OUT severity text, OUT subject text, OUT what text)
+	RETURNS SETOF record
+	LANGUAGE sql VOLATILE SET search_path = pg_catalog AS $$
+	SELECT t.one, c.severity, c.subject, c.what
+	FROM (SELECT DISTINCT ON (b.table_id) b.foreign_table AS one FROM bifang.tables b
+			JOIN pg_foreign_table f ON f.ftrelid = b.foreign_table
+			WHERE NOT EXISTS (SELECT FROM pg_options_to_table(f.ftoptions) o
+				WHERE o.option_name IN ('as_of_snapshot', 'as_of_timestamp', 'ref', 'changes_since'))
+			ORDER BY b.table_id, b.foreign_table) t,
+		LATERAL bifang.check(t.one) c
+	WHERE NOT starts_with(c.what, 'left over: ')
+	UNION ALL
+	SELECT f.ftrelid, 'warning', 'table',
+		CASE WHEN EXISTS (SELECT FROM bifang.tables b
+				WHERE (b.catalog_name, b.namespace, b.table_name) = (o.catalog, o.namespace, o.name))
+		THEN format('denied: its owner does not have the privileges of the owner of lake table %s.%s. Drop it, or give it to that role.', o.namespace, o.name)
+		ELSE format('missing: catalog "%s" has no lake table %s.%s. ', o.catalog, o.namespace, o.name) ||
+			CASE WHEN EXISTS (SELECT FROM bifang.dropped_tables d
+					WHERE (d.catalog_name, d.namespace, d.table_name) = (o.catalog, o.namespace, o.name))
+				THEN 'It was dropped; bifang.undrop_table() brings it back from the built-in catalog.'
+				ELSE 'bifang.recover() finds it in the warehouse, and bifang.create_missing_tables() binds or creates it.' END
+		END
+	FROM pg_foreign_table f,
+		LATERAL (SELECT bifang.catalog_of(f.ftserver) AS catalog,
+				max(option_value) FILTER (WHERE option_name = 'namespace') AS namespace,
+				max(option_value) FILTER (WHERE option_name = 'table') AS name,
+				bool_or(option_name = 'location') AS located
+			FROM pg_options_to_table(f.ftoptions)) o
+	WHERE (o.catalog, o.namespace, o.name) IS NOT NULL AND NOT o.located
+		AND NOT EXISTS (SELECT FROM bifang.tables b WHERE b.foreign_table = f.ftrelid)
+	UNION ALL
+	SELECT NULL, 'notice', l.path, 'left over: ' || l.what FROM bifang.leftovers() l
+	$$;
+
 -- Time travel -------------------------------------------------------------------------------------
 
 -- Mirrors -----------------------------------------------------------------------------------------

@@ -1472,11 +1472,16 @@ CREATE FUNCTION bifang.check(OUT foreign_table regclass, OUT severity text, OUT 
 		LATERAL bifang.check(t.one) c
 	WHERE NOT starts_with(c.what, 'left over: ')
 	UNION ALL
-	SELECT f.ftrelid, 'warning', 'table', format('missing: catalog "%s" has no lake table %s.%s. ', o.catalog, o.namespace, o.name) ||
-		CASE WHEN EXISTS (SELECT FROM bifang.dropped_tables d
-				WHERE (d.catalog_name, d.namespace, d.table_name) = (o.catalog, o.namespace, o.name))
-			THEN 'It was dropped; bifang.undrop_table() brings it back from the built-in catalog.'
-			ELSE 'bifang.recover() finds it in the warehouse, and bifang.create_missing_tables() binds or creates it.' END
+	SELECT f.ftrelid, 'warning', 'table',
+		CASE WHEN EXISTS (SELECT FROM bifang.tables b
+				WHERE (b.catalog_name, b.namespace, b.table_name) = (o.catalog, o.namespace, o.name))
+		THEN format('denied: its owner does not have the privileges of the owner of lake table %s.%s. Drop it, or give it to that role.', o.namespace, o.name)
+		ELSE format('missing: catalog "%s" has no lake table %s.%s. ', o.catalog, o.namespace, o.name) ||
+			CASE WHEN EXISTS (SELECT FROM bifang.dropped_tables d
+					WHERE (d.catalog_name, d.namespace, d.table_name) = (o.catalog, o.namespace, o.name))
+				THEN 'It was dropped; bifang.undrop_table() brings it back from the built-in catalog.'
+				ELSE 'bifang.recover() finds it in the warehouse, and bifang.create_missing_tables() binds or creates it.' END
+		END
 	FROM pg_foreign_table f,
 		LATERAL (SELECT bifang.catalog_of(f.ftserver) AS catalog,
 				max(option_value) FILTER (WHERE option_name = 'namespace') AS namespace,

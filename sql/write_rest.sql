@@ -260,6 +260,7 @@ SELECT left(failure('TABLE v1'), 5), ask('updateTable', at('rc:v1'), property('k
 SELECT ask('dropTable', at('rc:v1', '{"purgeRequested": true}'));
 
 -- An engine's table is its creator's, until a foreign table writes it.
+GRANT USAGE ON SCHEMA b, c TO regress_rc_engine;
 SET ROLE regress_rc_engine;
 SELECT ask('createTable', at('none'), definition('made')), ask('createTable', at('b'), definition('made')), ask('createTable', at('b'), definition('made'));
 SELECT ask('createTable', at('b'), definition('x', jsonb_build_object('location', l)))

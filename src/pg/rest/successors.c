@@ -12,12 +12,14 @@
 
 #include "pg/catalog/key/key.h"
 #include "pg/catalog/tables/bound.h"
+#include "pg/catalog/tables/candidates.h"
 #include "pg/catalog/work/warnings.h"
 #include "pg/convert/typemap.h"
 #include "pg/ddl/columns/follow.h"
 #include "pg/ddl/tables/key_name.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/ddl/tables/automatic.h"
+#include "pg/ddl/tables/claims.h"
 #include "pg/ddl/tables/grants.h"
 #include "pg/ddl/tables/lifecycle.h"
 #include "pg/ddl/tables/names.h"
@@ -200,16 +202,6 @@ bifang_rest_leave_name(BifangRest *r, const BifangRestTable *t, BifangName to)
 
 /* Waiting for a name --------------------------------------------------------------------------- */
 
-/* False for a second name. */
-static bool
-would_write(Oid relid)
-{
-	BifangOptions o;
-
-	return bifang_binding_options(relid, &o) && bifang_options_show_present(&o) &&
-		   (o.managed || !o.read_only);
-}
-
 /*
  * May the role put its lake table below this foreign table? Another role's second name has been
  * reading the role's tables if `has_left` says that the role has just taken one from that name.
@@ -218,7 +210,7 @@ static bool
 may_supply(const BifangRest *r, Oid relid, bool has_left)
 {
 	return r->owns_catalog || bifang_owns_relation(relid, GetUserId()) ||
-		   (has_left && !would_write(relid));
+		   (has_left && !bifang_would_write(relid));
 }
 
 static List *
@@ -228,31 +220,14 @@ tables_waiting_for(const BifangRest *r, BifangName name)
 		&(BifangLakeTable){.catalog = r->catalog.name, .ns = name.ns, .name = name.name});
 }
 
-/* Has rows if the role $4 has taken the last lake table from the name $2.$3 of the catalog $1. */
-static const char has_left_sql[] = "SELECT 1 FROM bifang.former_name WHERE catalog_name = $1 AND "
-								   "namespace = $2 AND table_name = $3 "
-								   "AND role = $4::oid";
-
-/* Any role can put any name into a table's options. So a table outside the namespace's schema
- * counts only if it could read the role's lake table. */
 void
 bifang_rest_check_unclaimed(BifangRest *r, BifangName name)
 {
-	const List *waiting = tables_waiting_for(r, name);
-	const bool has_left =
-		waiting != NIL && bifang_rest_sql(has_left_sql, r->catalog.name, name.ns, name.name,
-										  psprintf("%u", GetUserId()), NULL)
-								  .n > 0;
+	const char *obstacle = bifang_name_obstacle(&r->server, name);
 
-	bifang_foreach_oid (relid, waiting)
-		if (!may_supply(r, relid, has_left) &&
-			(get_rel_namespace(relid) == bifang_rest_schema_of(name.ns) ||
-			 has_privs_of_role(bifang_relation_owner(relid), GetUserId())))
-			bifang_rest_refuse(r, BF_SERVE_FORBIDDEN,
-							   "Role %s may not use the name %s.%s. It must own foreign table %s, "
-							   "which stands for that name.",
-							   GetUserNameFromId(GetUserId(), false), name.ns, name.name,
-							   bifang_qualified_name(relid));
+	if (obstacle != NULL)
+		bifang_rest_refuse(r, BF_SERVE_FORBIDDEN, "Role %s may not use the name %s.%s. %s",
+						   GetUserNameFromId(GetUserId(), false), name.ns, name.name, obstacle);
 }
 
 /* Showing the successor ------------------------------------------------------------------------ */
@@ -410,7 +385,7 @@ choose_heir(const BifangRest *r, const BifangLakeTable *row, const List *brought
 	List *candidates = NIL;
 
 	bifang_foreach_oid (relid, list_difference_oid(bifang_tables_naming(row), brought))
-		if (would_write(relid) && may_supply(r, relid, false) &&
+		if (bifang_would_write(relid) && may_supply(r, relid, false) &&
 			(bifang_owns_relation(relid, GetUserId()) ||
 			 get_rel_namespace(relid) == bifang_rest_schema_of(row->ns)))
 			candidates = lappend_oid(candidates, relid);

@@ -26,10 +26,7 @@
  */
 extern void bifang_rest_leave_name(BifangRest *r, const BifangRestTable *t, BifangName to);
 
-/*
- * Refuses the request if a foreign table of another role waits for a lake table of this name. The
- * role would put its rows below that table's readers, or keep them from their own.
- */
+/* Refuses the request if the role may not take this name (pg/ddl/tables/claims.h). */
 extern void bifang_rest_check_unclaimed(BifangRest *r, BifangName name);
 
 /*

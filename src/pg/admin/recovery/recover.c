@@ -493,7 +493,7 @@ write_rows(Recovery *r, Finding *f)
 	Assert(f->problem == NULL && f->row.metadata_location != NULL && f->row.id == 0);
 	f->row.catalog = r->catalog;
 	bifang_catalog_insert_table(&f->row);
-	bifang_ownership_resume(&f->row);
+	bifang_ownership_resume(&f->row, false);
 	bifang_foreach (BifangLedger, l, f->ledgers)
 	{
 		Assert((l->end_entry > 0 || l->released) && l->state != BIFANG_LEDGER_OPEN);

@@ -161,7 +161,7 @@ bifang_dumps_note_statement(const PlannedStmt *stmt)
 	if (!superuser())
 		return;
 	convert_tables();
-	bifang_writers_record_all();
+	bifang_writers_record_all(true);
 }
 
 /* Commands ------------------------------------------------------------------------------------- */

@@ -104,7 +104,7 @@ migrate(void)
 
 	bifang_old_rows_link(BIFANG_OLD_ROWS_UPDATE);
 	of_0_2 = bifang_old_options_convert();
-	bifang_writers_record_all();
+	bifang_writers_record_all(false);
 	/* A table that cannot be read says so at its next flush. */
 	bifang_foreach_oid (relid, of_0_2)
 		(void) bifang_attempt(allow_pending_deletes, &relid);

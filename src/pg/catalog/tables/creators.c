@@ -29,48 +29,76 @@ static const Place places[] = {{"consumer", "owner", "true"},
 							   {"iceberg_namespace_properties", "property_value",
 								"property_key = '" BIFANG_NAMESPACE_CREATOR "'"}};
 
+/* The parts of a stored text. */
+typedef struct Stored
+{
+	const char *name;
+	Oid role;		 /* InvalidOid: the text is of another cluster */
+	bool is_of_here; /* no dump has brought it */
+} Stored;
+
+/* A restored extension has another table, though the cluster may be the same. */
+static Oid
+catalog_here(void)
+{
+	return get_relname_relid("iceberg_tables", get_namespace_oid("bifang", true));
+}
+
 const char *
 bifang_creator_text(Oid role)
 {
-	return OidIsValid(role) ? psprintf(UINT64_FORMAT "/%u/%s", GetSystemIdentifier(), role,
-									   GetUserNameFromId(role, false))
+	return OidIsValid(role) ? psprintf(UINT64_FORMAT ".%u/%u/%s", GetSystemIdentifier(),
+									   catalog_here(), role, GetUserNameFromId(role, false))
 							: "";
 }
 
-/* Returns the text after a number and a slash, or NULL. `text` may be NULL. */
+/* Returns the text after a number and the separator, or NULL. `text` may be NULL. */
 static const char *
-after_number(const char *text)
+after_number(const char *text, char separator)
 {
 	const size_t n = text != NULL ? strspn(text, DIGITS) : 0;
 
-	return n > 0 && text[n] == '/' ? text + n + 1 : NULL;
+	return n > 0 && text[n] == separator ? text + n + 1 : NULL;
 }
 
-/* Clones share a system identifier, and a dump can come from one whose OIDs differ. So an OID does
- * not count while another role has the name. */
+static Stored
+parse(const char *text)
+{
+	const char *catalog = after_number(text, '.');
+	const char *oid = after_number(catalog, '/');
+	const char *name = after_number(oid, '/');
+
+	if (name == NULL || strtou64(text, NULL, 10) != GetSystemIdentifier())
+		return (Stored){name != NULL ? name : text};
+	return (Stored){name, atooid(oid), atooid(catalog) == catalog_here()};
+}
+
+static bool
+is_dropped(Stored s)
+{
+	return OidIsValid(s.role) && GetUserNameFromId(s.role, true) == NULL;
+}
+
+/* Clones share a system identifier, and a dump can come from one whose OIDs differ. So a dump's OID
+ * does not count while another role has the name. */
 Oid
 bifang_creator_role(const char *text)
 {
-	const char *oid = after_number(text);
-	const char *name = after_number(oid);
-	const Oid named = text != NULL ? get_role_oid(name != NULL ? name : text, true) : InvalidOid;
-	Oid role;
+	const Stored s = parse(text);
+	const Oid named = s.name != NULL ? get_role_oid(s.name, true) : InvalidOid;
 
-	if (name == NULL || strtou64(text, NULL, 10) != GetSystemIdentifier())
+	if (!OidIsValid(s.role))
 		return named;
-	role = atooid(oid);
-	return GetUserNameFromId(role, true) != NULL && (named == role || !OidIsValid(named))
-			   ? role
-			   : InvalidOid;
+	return !is_dropped(s) && (s.is_of_here || named == s.role || !OidIsValid(named)) ? s.role
+																					 : InvalidOid;
 }
 
 const char *
 bifang_creator_name(const char *text)
 {
 	const Oid role = bifang_creator_role(text);
-	const char *name = after_number(after_number(text));
 
-	return OidIsValid(role) ? GetUserNameFromId(role, false) : name != NULL ? name : text;
+	return OidIsValid(role) ? GetUserNameFromId(role, false) : parse(text).name;
 }
 
 bool
@@ -98,7 +126,9 @@ reassign_in(const Place *place, const List *roles, Oid heir)
 		const char *texts[] = {old,
 							   bifang_creator_text(list_member_oid(roles, role) ? heir : role)};
 
-		if (old != NULL && strcmp(old, texts[1]) != 0)
+		/* A dropped role's name would count again in another cluster. Other texts may yet resolve.
+		 */
+		if ((OidIsValid(role) || is_dropped(parse(old))) && strcmp(old, texts[1]) != 0)
 			(void) bifang_spi_internal(update, lengthof(texts), texts);
 	}
 }

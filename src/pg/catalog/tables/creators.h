@@ -5,7 +5,7 @@
  * PostgreSQL lets such an owner be dropped, and a new role can then take its name. An OID has no
  * meaning in a dump. So an owner is stored as the text
  *
- *   <system identifier>/<OID>/<name>
+ *   <system identifier>.<OID of bifang.iceberg_tables>/<role's OID>/<name>
  *
  * In that cluster the OID decides. In another one the name does, as for all owners in a dump, until
  * bifang_creators_pin() stores the OID there. A bare name counts as of another cluster, and the

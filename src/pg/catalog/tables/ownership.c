@@ -5,9 +5,9 @@
  *
  *   <table id> <state> <writer's OID> <database in which that OID counts> <owner>
  *
- * The owner is a text of creators.h, and is empty while there is a writer. The other columns have
- * the SQL name of the writer, or of the last one. A row in any other form comes from release 0.6 or
- * before, and is no record.
+ * The owner is a text of creators.h. It counts once the writer is gone, which can happen unnoticed,
+ * as to a temporary table. The other columns have the SQL name of the writer, or of the last one. A
+ * row in any other form comes from release 0.6 or before, and is no record.
  */
 #include "pg/catalog/tables/ownership.h"
 
@@ -24,6 +24,7 @@
 #include "pg/catalog/log/ledgers.h"
 #include "pg/catalog/rows/mapper.h"
 #include "pg/catalog/tables/bound.h"
+#include "pg/catalog/tables/candidates.h"
 #include "pg/catalog/tables/creators.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/server/lists.h"
@@ -49,7 +50,7 @@ typedef struct Record
 {
 	char state;
 	Oid writer;
-	bool is_of_here; /* the writer's OID means something */
+	const char *origin; /* where the writer's OID counts; NULL: here */
 	const char *owner;
 	BifangName name;
 } Record;
@@ -88,7 +89,9 @@ parse_words(int64 table_id, const char *words, Record *out)
 	end = strchr(words + at, ' ');
 	if (end == NULL)
 		return false;
-	out->is_of_here = strcmp(pnstrdup(words + at, end - words - at), origin_here()) == 0;
+	out->origin = pnstrdup(words + at, end - words - at);
+	if (strcmp(out->origin, origin_here()) == 0)
+		out->origin = NULL;
 	out->owner = end + 1;
 	return true;
 }
@@ -114,8 +117,8 @@ read_record(int64 table_id, Record *out)
 static void
 write_record(int64 table_id, Record r)
 {
-	const char *words =
-		psprintf(INT64_FORMAT " %c %u %s %s", table_id, r.state, r.writer, origin_here(), r.owner);
+	const char *words = psprintf(INT64_FORMAT " %c %u %s %s", table_id, r.state, r.writer,
+								 r.origin != NULL ? r.origin : origin_here(), r.owner);
 	Row row = row_of(table_id);
 
 	if (row.words != NULL && strcmp(row.words, words) == 0 && bifang_name_equal(row.name, r.name))
@@ -175,13 +178,15 @@ bifang_ownership_lock(const BifangLakeTable *row)
 void
 bifang_writer_set(const BifangLakeTable *row, Oid relid)
 {
-	write_record(row->id, (Record){HAS_WRITER, relid, true, "", bifang_name_of_relation(relid)});
+	write_record(row->id, (Record){HAS_WRITER, relid, NULL,
+								   bifang_creator_text(bifang_relation_owner(relid)),
+								   bifang_name_of_relation(relid)});
 }
 
 void
 bifang_writer_release(const BifangLakeTable *row, Oid relid, bool is_awaited)
 {
-	write_record(row->id, (Record){is_awaited ? AWAITS_WRITER : HAS_NO_WRITER, InvalidOid, true,
+	write_record(row->id, (Record){is_awaited ? AWAITS_WRITER : HAS_NO_WRITER, InvalidOid, NULL,
 								   bifang_creator_text(bifang_relation_owner(relid)),
 								   bifang_name_of_relation(relid)});
 }
@@ -215,29 +220,6 @@ has_privileges(Oid role, Oid owner)
 	return OidIsValid(owner) ? has_privs_of_role(role, owner) : superuser_arg(role);
 }
 
-Oid
-bifang_likely_writer(const BifangLakeTable *row, const List *relids)
-{
-	const Oid serverid = bifang_catalog_server(row->catalog);
-	Oid best = InvalidOid;
-	int best_rank = -1;
-
-	bifang_foreach_oid (relid, relids)
-	{
-		BifangOptions o;
-		int rank;
-
-		if (!bifang_binding_options(relid, &o) || !(o.managed || bifang_options_show_present(&o)))
-			continue;
-		rank = 8 * o.managed + 4 * !o.read_only + 2 * (o.serverid == serverid) +
-			   bifang_name_equal(bifang_name_of_relation(relid), (BifangName){row->ns, row->name});
-		if (rank > best_rank)
-			best = relid;
-		best_rank = Max(best_rank, rank);
-	}
-	return best;
-}
-
 /* An old snapshot can still show a lake table that was dropped with its record. */
 static bool
 exists_now(const BifangLakeTable *row)
@@ -265,7 +247,7 @@ recorded_writer(const BifangLakeTable *row, const Record *r)
 
 	if (r->state == HAS_NO_WRITER)
 		return InvalidOid;
-	if (r->state == AWAITS_WRITER || !r->is_of_here)
+	if (r->state == AWAITS_WRITER || r->origin != NULL)
 		relid = r->name.ns != NULL && r->name.name != NULL
 					? get_relname_relid(r->name.name, get_namespace_oid(r->name.ns, true))
 					: InvalidOid;
@@ -354,9 +336,25 @@ bifang_ownership_settle(const BifangLakeTable *row, Oid except)
 }
 
 void
-bifang_ownership_resume(const BifangLakeTable *row)
+bifang_ownership_resume(const BifangLakeTable *row, bool trusts_name)
 {
-	record_writer_or_owner(row, bifang_likely_writer(row, bifang_tables_naming(row)), InvalidOid);
+	const BifangWriterChoice choice =
+		bifang_choose_writer(row, bifang_tables_naming(row), trusts_name);
+
+	bifang_report_rivals(WARNING, row, choice.rivals,
+						 "As a superuser, set the option read_only to 'false' on the right one.");
+	record_writer_or_owner(row, choice.writer, engine_of_old_table(row));
+}
+
+void
+bifang_ownership_follow_rename(const BifangLakeTable *old, BifangName to)
+{
+	BifangLakeTable row = *old;
+
+	row.ns = to.ns;
+	row.name = to.name;
+	bifang_ownership_lock(old);
+	bifang_ownership_give(&row, bifang_lake_owner(old));
 }
 
 /* Rights --------------------------------------------------------------------------------------- */
@@ -400,7 +398,7 @@ bifang_is_writer(Oid relid, const BifangLakeTable *row)
 
 	if (relid == stand_in)
 		return bifang_lake_is_owned_by(row, owner_of(relid));
-	if (read_record(row->id, &r) && r.is_of_here && r.state != AWAITS_WRITER)
+	if (read_record(row->id, &r) && r.origin == NULL && r.state != AWAITS_WRITER)
 		return r.writer == relid;
 	return bifang_lake_writer(row) == relid;
 }
@@ -419,6 +417,17 @@ bifang_may_read_lake(const BifangOptions *o, const BifangLakeTable *row)
 
 	return bifang_options_outside(o) || superuser_arg(owner) || bifang_is_writer(o->relid, row) ||
 		   bifang_lake_is_owned_by(row, owner);
+}
+
+/* A dump knows roles by their names. */
+bool
+bifang_may_have_read(const BifangLakeTable *row, Oid relid)
+{
+	Record r;
+
+	return !read_record(row->id, &r) || bifang_lake_is_owned_by(row, owner_of(relid)) ||
+		   (!OidIsValid(bifang_lake_writer(row)) &&
+			has_privileges(owner_of(relid), bifang_creator_role(r.owner)));
 }
 
 void

@@ -16,7 +16,7 @@
  * its SQL name. A recorded role counts only while it has its OID, so not after a restore elsewhere.
  *
  * A lake table of release 0.6 or before has no record until the extension's update, or the end of
- * its dump's restore. Its writer is then chosen by bifang_likely_writer().
+ * its dump's restore. Its writer is then chosen by the rules of candidates.h.
  *
  * These are rights, so all functions see the newest rows and not a query's snapshot.
  */
@@ -67,15 +67,14 @@ extern List *bifang_bound_tables(const BifangLakeTable *row);
 /* Returns those of them that belong to one server. */
 extern List *bifang_tables_bound_to(const BifangLakeTable *row, Oid serverid);
 /*
- * Chooses among foreign tables that no record tells apart: the managed one, or else one that
- * is not read-only. Among equals, the lake table's namesake comes before the oldest, because a dump
- * creates tables in the order of their names. Returns InvalidOid if none shows the present rows.
+ * False if the record shows that the foreign table cannot read the lake table, and could not where
+ * a dump's record was written.
  */
-extern Oid bifang_likely_writer(const BifangLakeTable *row, const List *relids);
+extern bool bifang_may_have_read(const BifangLakeTable *row, Oid relid);
 
 /* Keeps others from changing the record until the transaction ends. */
 extern void bifang_ownership_lock(const BifangLakeTable *row);
-/* Records the writer, with its present SQL name. */
+/* Records the writer, with its present SQL name and owner. */
 extern void bifang_writer_set(const BifangLakeTable *row, Oid relid);
 /* Lets a mirror's shadow table, which no other transaction ever sees, write beside the writer. */
 extern void bifang_writer_stand_in(Oid relid);
@@ -91,8 +90,13 @@ extern void bifang_writer_clear(const BifangLakeTable *row, Oid owner);
 extern void bifang_ownership_give(const BifangLakeTable *row, Oid owner);
 /* Records the likely writer of a lake table that has no record, or that it has no writer. */
 extern void bifang_ownership_settle(const BifangLakeTable *row, Oid except);
-/* The same for a lake table that bifang.recover() has found, whose foreign tables may exist. */
-extern void bifang_ownership_resume(const BifangLakeTable *row);
+/*
+ * The same for a lake table from a recovery or an old dump, where the age of foreign tables says
+ * nothing. Between rivals (candidates.h) it records no writer, and warns.
+ */
+extern void bifang_ownership_resume(const BifangLakeTable *row, bool trusts_name);
+/* Follows an engine's rename through the SQL catalog, which leaves the foreign tables behind. */
+extern void bifang_ownership_follow_rename(const BifangLakeTable *old, BifangName to);
 /* Gives the lake tables without a writer that these roles own to `heir`, or to the servers' owners.
  */
 extern void bifang_ownership_reassign(const List *roles, Oid heir);

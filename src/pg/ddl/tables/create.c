@@ -32,6 +32,7 @@
 #include "pg/catalog/tables/walls.h"
 #include "pg/convert/declared.h"
 #include "pg/convert/typemap.h"
+#include "pg/ddl/tables/claims.h"
 #include "pg/ddl/tables/key.h"
 #include "pg/ddl/tables/lifecycle.h"
 #include "pg/ddl/tables/primary_key.h"
@@ -491,6 +492,7 @@ bifang_make_table(const BifangOptions *o, BifangNewColumns *columns, List *parti
 	bifang_options_check_write(o);
 	bifang_catalog_check_adopted();
 	bifang_catalog_check_names(&row);
+	bifang_check_name_claims(o, (BifangName){o->ns, o->table});
 	check_duplicates(schema);
 	if (o->table_location != NULL && !bifang_options_outside(o))
 		ereport(ERROR,

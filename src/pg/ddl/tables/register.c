@@ -24,6 +24,7 @@
 #include "pg/catalog/tables/last_file.h"
 #include "pg/catalog/tables/sizes.h"
 #include "pg/catalog/tables/walls.h"
+#include "pg/ddl/tables/claims.h"
 #include "pg/ddl/tables/create.h"
 #include "pg/ddl/tables/lifecycle.h"
 #include "pg/ddl/tables/writers.h"
@@ -300,6 +301,7 @@ bifang_register_table(PG_FUNCTION_ARGS)
 	bifang_name_arguments("bifang.register_table()", fcinfo, &o);
 	bifang_refuse_outside(&o, "bifang.register_table()");
 	bifang_refuse_existing(&o, &row);
+	bifang_check_name_claims(&o, (BifangName){o.ns, o.table});
 	BIFANG_CALL(bf_ice_find_to_register, arena, bifang_store_of(&o), location, &metadata_path);
 	lake = bifang_lake_open(CurrentMemoryContext, bifang_store_of(&o), metadata_path);
 	uuid = lake->table->metadata->uuid;

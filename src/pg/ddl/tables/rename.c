@@ -15,6 +15,7 @@
 #include "utils/lsyscache.h"
 
 #include "pg/ddl/tables/automatic.h"
+#include "pg/ddl/tables/claims.h"
 #include "pg/ddl/tables/create.h"
 #include "pg/ddl/tables/drop.h"
 #include "pg/ddl/tables/lifecycle.h"
@@ -39,6 +40,7 @@ bifang_rename_lake_table(const BifangOptions *o, BifangLakeTable *row, BifangNam
 	BifangTable t = {.options = *o};
 	BifangOwnership was;
 
+	bifang_check_name_claims(o, to);
 	bifang_foreach_oid (relid, bound)
 		LockRelationOid(relid, AccessExclusiveLock);
 	bifang_catalog_check_adopted();

@@ -20,6 +20,7 @@
 #include "pg/catalog/replaced.h"
 #include "pg/catalog/show.h"
 #include "pg/catalog/tables/bound.h"
+#include "pg/catalog/tables/candidates.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/catalog/work/warnings.h"
 #include "pg/ddl/options/alter.h"
@@ -239,9 +240,26 @@ bifang_renew_pause_feed(Oid feed, int64 table_id)
 	ereport(WARNING, (errmsg("%s", message), errhint(FEED_HINT)));
 }
 
-/* The tables of the same dump that name the lake table. The first is the one to load it. */
+/* `due` are those of `all` that could load the lake table. */
+static BifangWriterChoice
+dumped_writer(const BifangLakeTable *row, const List *due, const List *all)
+{
+	const BifangOwnership is =
+		row->id != 0 ? bifang_ownership(row, InvalidOid) : (BifangOwnership){0};
+	List *readers = NIL;
+
+	if (is.is_recorded && list_member_oid(all, is.writer))
+		return (BifangWriterChoice){is.writer};
+	bifang_foreach_oid (relid, list_concat_unique_oid(list_copy(due), all))
+		if (row->id == 0 || bifang_may_have_read(row, relid))
+			readers = lappend_oid(readers, relid);
+	return bifang_choose_writer(row, readers, true);
+}
+
+/* The tables of the same dump that name the lake table. The first is the one to load it. Returns
+ * NIL if none of them can be its writer. */
 static List *
-namesakes(const BifangRestoring *r, const BifangLakeTable *row, Oid *writer)
+namesakes(const BifangRestoring *r, const BifangLakeTable *row, BifangWriterChoice *choice)
 {
 	List *due = NIL;
 	List *loaders = NIL;
@@ -259,13 +277,13 @@ namesakes(const BifangRestoring *r, const BifangLakeTable *row, Oid *writer)
 			due = lappend_oid(due, relid);
 	}
 	list_sort(due, wider_first);
-	*writer = row->id != 0 ? bifang_lake_writer(row) : InvalidOid;
-	if (!list_member_oid(all, *writer))
-		*writer = bifang_likely_writer(row, list_concat_unique_oid(list_copy(due), all));
+	*choice = dumped_writer(row, due, all);
+	if (!OidIsValid(choice->writer))
+		return NIL;
 	bifang_foreach_oid (relid, due)
-		if (has_privs_of_role(bifang_relation_owner(relid), bifang_relation_owner(*writer)))
+		if (has_privs_of_role(bifang_relation_owner(relid), bifang_relation_owner(choice->writer)))
 			loaders = lappend_oid(loaders, relid);
-	return list_concat_unique_oid(list_append_unique_oid(loaders, *writer), all);
+	return list_concat_unique_oid(list_append_unique_oid(loaders, choice->writer), all);
 }
 
 /* The names, types and field ids of the table's columns, as a text to compare. */
@@ -350,15 +368,16 @@ complete_layout(Oid relid, const List *twins, int64 dumped_id)
 	}
 }
 
+/* A companion waits if its writer is in doubt, because the dump's records may still arrive. */
 static void
-renew_table(const BifangRestoring *r, bool for_rows)
+renew_table(const BifangRestoring *r, bool for_rows, bool is_companion)
 {
 	BifangLakeTable row;
 	BifangOptions o;
 	const List *tables;
 	const List *twins;
 	int64 dumped_id = 0;
-	Oid writer;
+	BifangWriterChoice choice;
 	bool exists;
 
 	bifang_options_get(r->relid, &o);
@@ -371,7 +390,15 @@ renew_table(const BifangRestoring *r, bool for_rows)
 	o.relid = r->relid;
 	if (!for_rows && bifang_dropped_hint(&o, row.catalog) != NULL)
 		return;
-	tables = namesakes(r, &row, &writer);
+	/* The dump has no rows for a table that could not read, and that must replace nothing. */
+	if (exists && !bifang_options_outside(&o) && !bifang_may_have_read(&row, r->relid))
+		return;
+	tables = namesakes(r, &row, &choice);
+	if (!is_companion)
+		bifang_report_rivals(ERROR, &row, choice.rivals,
+							 "Leave the tables that must not write it out of the restore.");
+	if (tables == NIL)
+		return;
 	twins = twins_among(tables);
 	complete_layout(linitial_oid(tables), twins,
 					exists && r->state != BIFANG_RESTORING_KEPT ? row.id : 0);
@@ -382,7 +409,7 @@ renew_table(const BifangRestoring *r, bool for_rows)
 		dumped_id = row.id;
 		bifang_remove_from_catalog(&row);
 	}
-	bifang_bind_as_dumped(tables, writer, &row);
+	bifang_bind_as_dumped(tables, choice.writer, &row);
 	bifang_writers_mark_second_names(&row);
 	if (dumped_id != 0)
 		bifang_replaced_add(dumped_id, row.id);
@@ -416,7 +443,7 @@ renew_companion(const BifangRestoring *first, Oid relid, bool for_rows)
 
 	if (bifang_renew_is_due(r) && r->state == BIFANG_RESTORING_AWAITING &&
 		r->creator == first->creator && bifang_owns_relation(relid, GetUserId()))
-		renew_table(r, for_rows);
+		renew_table(r, for_rows, true);
 	bifang_scratch_end(scratch);
 }
 
@@ -437,7 +464,7 @@ bifang_renew(Oid relid, bool for_rows)
 	is_awaiting = r->state == BIFANG_RESTORING_AWAITING;
 	if (for_rows && r->takes_catalog)
 		bifang_replaced_avoid_ids();
-	renew_table(r, for_rows);
+	renew_table(r, for_rows, false);
 	bifang_foreach_oid (other,
 						is_awaiting ? bifang_foreign_tables(GetForeignTable(relid)->serverid) : NIL)
 	{
@@ -473,20 +500,24 @@ tables_without_lake_table(void)
 	return missing;
 }
 
-static void
-choose_writer(const BifangLakeTable *row, const List *missing)
+/* Chooses the writer of the lake table that a missing table names. Warns once of rivals. */
+static BifangWriterChoice
+choose_writer(const BifangOptions *o, const List *missing)
 {
-	const Oid owner = bifang_lake_owner(row);
+	const BifangLakeTable row = {
+		.catalog = bifang_catalog_of(o).name, .ns = o->ns, .name = o->table};
+	BifangWriterChoice choice;
 	List *tables = NIL;
-	Oid writer;
 
 	bifang_foreach_oid (relid, missing)
-		if (bifang_names_lake_table(relid, row) &&
-			(superuser() || bifang_relation_owner(relid) == owner))
+		if (bifang_names_lake_table(relid, &row))
 			tables = lappend_oid(tables, relid);
-	writer = bifang_likely_writer(row, tables);
-	if (OidIsValid(writer))
-		bifang_writer_set(row, writer);
+	choice = bifang_choose_writer(&row, tables, false);
+	if (choice.rivals != NIL && linitial_oid(choice.rivals) == o->relid)
+		bifang_report_rivals(WARNING, &row, choice.rivals,
+							 "Call bifang.create_missing_tables() as the owner of the right one, "
+							 "or drop the others first.");
+	return choice;
 }
 
 Datum
@@ -505,9 +536,15 @@ bifang_create_missing_tables(PG_FUNCTION_ARGS)
 	{
 		BifangLakeTable row;
 		BifangOptions o;
+		BifangWriterChoice choice;
 		bool found;
 
 		bifang_options_get(relid, &o);
+		choice = choose_writer(&o, missing);
+		if (choice.rivals != NIL ||
+			(OidIsValid(choice.writer) && !has_privs_of_role(bifang_relation_owner(relid),
+															 bifang_relation_owner(choice.writer))))
+			continue;
 		if (bifang_find_named(&o, &row) && !list_member_oid(bifang_bound_tables(&row), relid))
 			continue;
 		found = bifang_lookup_or_attach(&o, &row);
@@ -516,8 +553,9 @@ bifang_create_missing_tables(PG_FUNCTION_ARGS)
 		else
 			bifang_bind_to_new_table(o.relid);
 		/* The widest table has made the lake table, but another may be meant to write it. */
-		if (bifang_lookup_now(&o, &row) && bifang_is_writer(relid, &row))
-			choose_writer(&row, missing);
+		if (OidIsValid(choice.writer) && bifang_lookup_now(&o, &row) &&
+			bifang_is_writer(relid, &row))
+			bifang_writer_set(&row, choice.writer);
 		(void) bifang_restoring_end(relid);
 		bifang_show(&result, ObjectIdGetDatum(o.relid));
 		bifang_show(&result, BoolGetDatum(!found));

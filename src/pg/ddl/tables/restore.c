@@ -8,6 +8,9 @@
 
 #include "pg/catalog/option/options.h"
 #include "pg/catalog/rows/rows.h"
+#include "pg/catalog/tables/bound.h"
+#include "pg/catalog/tables/ownership.h"
+#include "pg/ddl/tables/lifecycle.h"
 #include "pg/ddl/tables/probe.h"
 #include "pg/ddl/tables/renew.h"
 #include "pg/server/dump_script.h"
@@ -91,7 +94,8 @@ typedef struct Skipper
 	Oid relid;
 	const char *reason;
 	bool whole_table;
-	bool compares; /* the table should have the dump's rows already */
+	bool compares;	  /* the table should have the dump's rows already */
+	bool has_catalog; /* the dump's catalog has arrived */
 	int64 n_rows;
 } Skipper;
 
@@ -99,6 +103,29 @@ static void
 skip_row(BifangSink *sink, TupleTableSlot *row)
 {
 	((Skipper *) sink)->n_rows++;
+}
+
+/* A dump has rows only for tables that can read. If this one cannot, the restore may have taken a
+ * stranger's table for the writer, and nothing else would load these rows. */
+static void
+check_rows_are_spare(const Skipper *s)
+{
+	BifangLakeTable row;
+	BifangOptions o;
+	Oid writer;
+
+	if (!bifang_binding_options(s->relid, &o) || !bifang_find_named(&o, &row) ||
+		bifang_may_read_lake(&o, &row))
+		return;
+	writer = bifang_lake_writer(&row);
+	if (OidIsValid(writer) &&
+		(s->has_catalog || bifang_owns_lake_table(writer) || bifang_has_any_row(writer)))
+		return;
+	ereport(ERROR,
+			(errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
+			 errmsg("cannot restore the rows of foreign table \"%s\"", get_rel_name(s->relid)),
+			 errdetail("Lake table %s.%s belongs to another role.", row.ns, row.name),
+			 errhint("Leave the tables that must not write it out of the restore.")));
 }
 
 static void
@@ -118,6 +145,7 @@ end_skipping(BifangSink *sink)
 				 errdetail("%s", s->reason), errhint(REPLACE_HINT)));
 	if (s->n_rows == 0 || (!s->whole_table && told == s->relid))
 		return;
+	check_rows_are_spare(s);
 	told = s->relid;
 	ereport(WARNING, (errmsg("rows of foreign table \"%s\" are not loaded from the dump",
 							 get_rel_name(s->relid)),
@@ -147,7 +175,8 @@ new_skipper(const BifangRestoring *r, bool whole_table)
 	*s = (Skipper){{skip_row, end_skipping},
 				   r->relid,
 				   "Another foreign table has the rows of its lake table.",
-				   whole_table};
+				   whole_table,
+				   .has_catalog = r->loader != 0};
 	if (!bifang_options_outside(&o) || r->state == BIFANG_RESTORING_SECOND)
 		return &s->sink;
 	if (o.changes_since == NULL && bifang_renew_is_lost(&o))

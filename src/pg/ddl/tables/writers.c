@@ -144,7 +144,7 @@ bifang_writers_admit(Oid relid, BifangArrival how, bool is_accepted)
 	is_owner = superuser() || (OidIsValid(is.owner) && has_privs_of_role(GetUserId(), is.owner));
 	if (!is_owner && !bifang_options_outside(&o))
 	{
-		if (how != BIFANG_ARRIVES_ALTERED)
+		if (how != BIFANG_ARRIVES_ALTERED || !o.read_only)
 			bifang_refuse_stranger(&row);
 		return;
 	}
@@ -251,7 +251,7 @@ follow_present_table(const Noted *n)
 	bifang_ownership_lock(&row);
 	bifang_ownership_settle(&row, n->relid);
 	if (bifang_lake_writer(&row) == n->relid)
-		bifang_writer_clear(&row, InvalidOid);
+		bifang_writer_clear(&row, bifang_ownership(&row, n->relid).owner);
 }
 
 void
@@ -355,11 +355,26 @@ collect_row(void *rows, const BifangLakeTable *row)
 	return true;
 }
 
+/* A dump's record has the writer's OID and owner of another database. */
+static void
+record_writer(const BifangLakeTable *row, bool is_restored)
+{
+	const BifangOwnership is = bifang_ownership(row, InvalidOid);
+
+	if (!is.is_recorded && is_restored)
+		bifang_ownership_resume(row, true);
+	else if (!is.is_recorded)
+		bifang_ownership_settle(row, InvalidOid);
+	else if (OidIsValid(is.writer))
+		bifang_writer_set(row, is.writer);
+}
+
 void
-bifang_writers_record_all(void)
+bifang_writers_record_all(bool is_restored)
 {
 	List *rows = NIL;
 
+	bifang_ownership_reassign(NIL, InvalidOid);
 	bifang_catalog_visit_tables(collect_row, &rows);
 	bifang_foreach (const BifangLakeTable, row, rows)
 	{
@@ -369,7 +384,7 @@ bifang_writers_record_all(void)
 		/* Until a catalog has its server, the foreign tables that use it are not known. */
 		if (OidIsValid(bifang_catalog_server(row->catalog)))
 		{
-			bifang_ownership_settle(row, InvalidOid);
+			record_writer(row, is_restored);
 			bifang_writers_mark_second_names(row);
 		}
 		bifang_scratch_end(scratch);

@@ -43,7 +43,7 @@ extern void bifang_writers_release(Oid relid, bool is_restored);
  * writer the option read_only, and warns of each that loses the right to write or to read.
  */
 extern void bifang_writers_mark_second_names(const BifangLakeTable *row);
-/* Does so for every lake table, and records the writers that have no record. */
-extern void bifang_writers_record_all(void);
+/* Does so for every lake table, and records each writer as it is in this database. */
+extern void bifang_writers_record_all(bool is_restored);
 
 #endif

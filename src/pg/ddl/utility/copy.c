@@ -14,6 +14,8 @@
 #include "utils/ruleutils.h"
 
 #include "pg/catalog/feeds.h"
+#include "pg/catalog/tables/bound.h"
+#include "pg/catalog/tables/ownership.h"
 #include "pg/convert/literal.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/server/dump_script.h"
@@ -160,20 +162,41 @@ drop_freeze(CopyStmt *stmt)
 	return true;
 }
 
-/* pg_dump reads a foreign table without ONLY, so a restore would have the rows of its children
- * twice. A feed's records do belong to the parent. Returns whether ONLY was added. */
-static bool
-leave_out_children(const CopyStmt *stmt)
+static A_Const *
+constant_false(void)
 {
-	const List *from = stmt->query != NULL && IsA(stmt->query, SelectStmt)
-						   ? ((const SelectStmt *) stmt->query)->fromClause
-						   : NIL;
+	A_Const *constant = makeNode(A_Const);
+
+	constant->val.boolval = *makeBoolean(false);
+	constant->location = -1;
+	return constant;
+}
+
+/*
+ * pg_dump reads a foreign table without ONLY, so a restore would have the rows of its children
+ * twice. A feed's records do belong to the parent. A second name that cannot read has no rows, and
+ * must not fail the dump. Returns whether the query was changed.
+ */
+static bool
+narrow_dump(const CopyStmt *stmt)
+{
+	SelectStmt *query =
+		stmt->query != NULL && IsA(stmt->query, SelectStmt) ? (SelectStmt *) stmt->query : NULL;
+	const List *from = query != NULL ? query->fromClause : NIL;
+	BifangLakeTable row;
+	BifangOptions o;
 	Oid relid;
 
-	if (!bifang_client_is("pg_dump") || list_length(from) != 1 || !IsA(linitial(from), RangeVar))
+	if (!(bifang_client_is("pg_dump") || bifang_is_dumping()) || list_length(from) != 1 ||
+		!IsA(linitial(from), RangeVar))
 		return false;
 	relid = bifang_utility_table(linitial(from));
-	if (!OidIsValid(relid) || bifang_feeds_of(relid, true) != NIL)
+	if (!OidIsValid(relid))
+		return false;
+	if (bifang_binding_options(relid, &o) && bifang_find_named(&o, &row) &&
+		!bifang_may_read_lake(&o, &row))
+		query->whereClause = (Node *) constant_false();
+	else if (bifang_feeds_of(relid, true) != NIL)
 		return false;
 	linitial_node(RangeVar, from)->inh = false;
 	return true;
@@ -183,7 +206,7 @@ bool
 bifang_utility_copy(const BifangUtility *u, Node *stmt)
 {
 	CopyStmt *copy = (CopyStmt *) stmt;
-	const bool is_changed = drop_freeze(copy) || leave_out_children(copy);
+	const bool is_changed = drop_freeze(copy) || narrow_dump(copy);
 	DefElem *format = format_of(copy);
 	const bool reads_ours = !copy->is_from && OidIsValid(bifang_utility_table(copy->relation));
 

@@ -31,6 +31,7 @@
 #include "pg/catalog/key/key.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/store/access.h"
+#include "pg/catalog/tables/ownership.h"
 #include "pg/catalog/tables/sizes.h"
 #include "pg/catalog/tables/tables.h"
 #include "pg/catalog/write_guard.h"
@@ -290,6 +291,7 @@ check_drop(const BifangLakeTable *row)
 							   row->name),
 						errhint("Call bifang.commit() first, or use bifang.drop_table().")));
 	bifang_deleted_drop(row->id);
+	bifang_ownership_forget(row->id);
 	bifang_key_forget(row->id);
 	bifang_size_forget(row->id);
 	if (row->metadata_location != NULL)
@@ -301,6 +303,7 @@ bifang_guard_log(PG_FUNCTION_ARGS)
 {
 	const TriggerData *data = (TriggerData *) fcinfo->context;
 	const char *new_path, *previous;
+	BifangName name;
 	BifangLakeTable row;
 
 	if (!CALLED_AS_TRIGGER(fcinfo) || TRIGGER_FIRED_BY_INSERT(data->tg_event) ||
@@ -315,6 +318,10 @@ bifang_guard_log(PG_FUNCTION_ARGS)
 		return PointerGetDatum(NULL);
 	}
 	bifang_check_engine_row(data);
+	name = (BifangName){column_of(data, data->tg_newtuple, "table_namespace"),
+						column_of(data, data->tg_newtuple, "table_name")};
+	if (!bifang_name_equal(name, (BifangName){row.ns, row.name}))
+		bifang_ownership_follow_rename(&row, name);
 	new_path = metadata_of(data, data->tg_newtuple);
 	previous = column_of(data, data->tg_newtuple, "previous_metadata_location");
 	/* Engines say what they build on; who sets the pointer by hand means it. */
