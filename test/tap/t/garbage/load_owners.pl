@@ -85,7 +85,7 @@ is(join(q{}, ($node->psql('restored', 'SELECT sum(i) FROM t'))[ 1, 2 ]), 5_000_0
 # A table that one database has dropped can move to another one.
 my $moved = $node->safe_psql('postgres', q{CREATE FOREIGN TABLE moved (i int) SERVER lake; SELECT metadata_location FROM bifang.tables WHERE table_name = 'moved'});
 $node->safe_psql('postgres', q{DROP FOREIGN TABLE moved; SELECT bifang.drop_table('lake', 'public', 'moved')});
-$node->safe_psql('restored', qq{SELECT bifang.register_table('lake', 'public', 'moved', '$moved'); CREATE FOREIGN TABLE moved (i int) SERVER lake; INSERT INTO moved VALUES (7)});
+$node->safe_psql('restored', qq{SELECT bifang.register_table('lake', 'public', 'moved', '$moved'); CREATE FOREIGN TABLE moved (i int) SERVER lake OPTIONS ("table" 'moved'); INSERT INTO moved VALUES (7)});
 is(join(q{}, ($node->psql('restored', q{SELECT rows FROM bifang.flush('moved')}))[ 1, 2 ]), 1, 'a table that its first database has dropped is flushed');
 $node->safe_psql('postgres', $garbage);
 is($node->safe_psql('restored', 'TABLE moved'), 7, 'and that database leaves the new files');
