@@ -4,6 +4,7 @@
 #include "pg/ddl/tables/claims.h"
 
 #include "catalog/namespace.h"
+#include "catalog/pg_authid.h"
 #include "catalog/pg_namespace.h"
 #include "foreign/foreign.h"
 #include "miscadmin.h"
@@ -74,19 +75,23 @@ schema_of(const char *ns)
 	return strlen(ns) < NAMEDATALEN ? get_namespace_oid(ns, true) : InvalidOid;
 }
 
-static bool
-owns_schema(Oid schema)
+static Oid
+owner_of_schema(Oid schema)
 {
-	return OidIsValid(schema) &&
-		   has_privs_of_role(GetUserId(), GetSysCacheOid1(NAMESPACEOID, Anum_pg_namespace_nspowner,
-														  ObjectIdGetDatum(schema)));
+	return GetSysCacheOid1(NAMESPACEOID, Anum_pg_namespace_nspowner, ObjectIdGetDatum(schema));
 }
 
+/* Tenants grant each other USAGE to share tables. In an administrator's schema, it lets an engine
+ * create tables without foreign tables. */
 static bool
-may_use_schema(Oid schema)
+may_name_in(Oid schema)
 {
-	return DatumGetBool(DirectFunctionCall2(has_schema_privilege_id, ObjectIdGetDatum(schema),
-											CStringGetTextDatum("USAGE, CREATE")));
+	const Oid owner = owner_of_schema(schema);
+	const bool is_common = superuser_arg(owner) || has_privs_of_role(owner, ROLE_PG_DATABASE_OWNER);
+
+	return DatumGetBool(
+		DirectFunctionCall2(has_schema_privilege_id, ObjectIdGetDatum(schema),
+							CStringGetTextDatum(is_common ? "USAGE, CREATE" : "CREATE")));
 }
 
 const char *
@@ -97,11 +102,12 @@ bifang_name_obstacle(const BifangOptions *o, BifangName name)
 	const Oid schema = schema_of(name.ns);
 	Oid waiting;
 
-	if (bifang_options_outside(o) || owns_schema(schema) ||
+	if (bifang_options_outside(o) ||
+		(OidIsValid(schema) && has_privs_of_role(GetUserId(), owner_of_schema(schema))) ||
 		has_privs_of_role(GetUserId(), GetForeignServer(serverid)->owner))
 		return NULL;
-	if (OidIsValid(schema) && !may_use_schema(schema))
-		return psprintf("It needs USAGE on schema %s.", name.ns);
+	if (OidIsValid(schema) && !may_name_in(schema))
+		return psprintf("It needs CREATE on schema %s.", name.ns);
 	waiting = waiting_table(&(BifangLakeTable){.catalog = c.name, .ns = name.ns, .name = name.name},
 							schema);
 	return OidIsValid(waiting)

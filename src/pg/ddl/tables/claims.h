@@ -13,9 +13,9 @@
 
 /*
  * Returns a sentence that says why the user may not take the name, or NULL. The namespace may be a
- * schema on which the user has no privilege, or another role's foreign table may wait for the name.
- * The owners of that schema and of the catalog's server pass. So does every name of an outside
- * catalog, which decides itself. `o` has a server's options.
+ * schema on which the user lacks a privilege, or another role's foreign table may wait for the
+ * name. The owners of that schema and of the catalog's server pass. So does every name of an
+ * outside catalog, which decides itself. `o` has a server's options.
  */
 extern const char *bifang_name_obstacle(const BifangOptions *o, BifangName name);
 /* Raises 42501 if there is such a reason. */

@@ -34,6 +34,7 @@
 #include "pg/catalog/tables/last_file.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/ddl/tables/automatic.h"
+#include "pg/ddl/tables/claims.h"
 #include "pg/ddl/tables/create.h"
 #include "pg/ddl/tables/lifecycle.h"
 #include "pg/ddl/tables/managed.h"
@@ -408,6 +409,7 @@ bifang_undrop_table(PG_FUNCTION_ARGS)
 		bifang_check_server_owner(InvalidOid);
 	catalog = bifang_catalog_claim(&o);
 	bifang_refuse_existing(&o, &row);
+	bifang_check_name_claims(&o, (BifangName){o.ns, o.table});
 	d = bifang_dropped_last(catalog, (BifangName){o.ns, o.table});
 	if (d != NULL)
 	{

@@ -23,10 +23,12 @@
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/bound.h"
 #include "pg/catalog/tables/walls.h"
+#include "pg/catalog/work/feed_statements.h"
 #include "pg/convert/declared.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
+#include "pg/server/roles.h"
 #include "pg/server/sql.h"
 #include "pg/server/version.h"
 
@@ -355,6 +357,39 @@ collect_row(void *rows, const BifangLakeTable *row)
 	return true;
 }
 
+static bool
+is_fed(Oid relid)
+{
+	return bifang_feed_statements_into(relid) != NIL || bifang_feeds_of(relid, true) != NIL;
+}
+
+/* A mirror or a feed would stop if its target became a second name. Any role can feed its own
+ * table, so a feed only decides among the tables of one owner. */
+static void
+record_dumped_writer(const BifangLakeTable *row)
+{
+	const List *tables = bifang_tables_naming(row);
+	BifangOptions o;
+	Oid writer;
+
+	bifang_foreach_oid (relid, tables)
+		if (bifang_is_mirror(relid))
+		{
+			bifang_writer_set(row, relid);
+			return;
+		}
+	bifang_ownership_resume(row, true);
+	writer = bifang_lake_writer(row);
+	if (!bifang_binding_options(writer, &o) || o.managed || is_fed(writer))
+		return;
+	bifang_foreach_oid (relid, tables)
+		if (bifang_relation_owner(relid) == bifang_relation_owner(writer) && is_fed(relid))
+		{
+			bifang_writer_set(row, relid);
+			return;
+		}
+}
+
 /* A dump's record has the writer's OID and owner of another database. */
 static void
 record_writer(const BifangLakeTable *row, bool is_restored)
@@ -362,7 +397,7 @@ record_writer(const BifangLakeTable *row, bool is_restored)
 	const BifangOwnership is = bifang_ownership(row, InvalidOid);
 
 	if (!is.is_recorded && is_restored)
-		bifang_ownership_resume(row, true);
+		record_dumped_writer(row);
 	else if (!is.is_recorded)
 		bifang_ownership_settle(row, InvalidOid);
 	else if (OidIsValid(is.writer))

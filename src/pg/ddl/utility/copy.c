@@ -16,6 +16,7 @@
 #include "pg/catalog/feeds.h"
 #include "pg/catalog/tables/bound.h"
 #include "pg/catalog/tables/ownership.h"
+#include "pg/catalog/tables/walls.h"
 #include "pg/convert/literal.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/server/dump_script.h"
@@ -162,6 +163,23 @@ drop_freeze(CopyStmt *stmt)
 	return true;
 }
 
+/* True for a second name that may not read its lake table, or whose lake table is gone. */
+static bool
+cannot_read(Oid relid)
+{
+	BifangLakeTable row;
+	BifangOptions o;
+	BifangCatalog c;
+
+	if (!bifang_binding_options(relid, &o) || bifang_options_outside(&o))
+		return false;
+	if (bifang_find_named(&o, &row))
+		return !bifang_may_read_lake(&o, &row);
+	c = bifang_catalog_of(&o);
+	return o.read_only && !o.managed &&
+		   (c.standing == BIFANG_CATALOG_OWN || c.standing == BIFANG_CATALOG_SHARED);
+}
+
 static A_Const *
 constant_false(void)
 {
@@ -183,8 +201,6 @@ narrow_dump(const CopyStmt *stmt)
 	SelectStmt *query =
 		stmt->query != NULL && IsA(stmt->query, SelectStmt) ? (SelectStmt *) stmt->query : NULL;
 	const List *from = query != NULL ? query->fromClause : NIL;
-	BifangLakeTable row;
-	BifangOptions o;
 	Oid relid;
 
 	if (!(bifang_client_is("pg_dump") || bifang_is_dumping()) || list_length(from) != 1 ||
@@ -193,8 +209,7 @@ narrow_dump(const CopyStmt *stmt)
 	relid = bifang_utility_table(linitial(from));
 	if (!OidIsValid(relid))
 		return false;
-	if (bifang_binding_options(relid, &o) && bifang_find_named(&o, &row) &&
-		!bifang_may_read_lake(&o, &row))
+	if (cannot_read(relid))
 		query->whereClause = (Node *) constant_false();
 	else if (bifang_feeds_of(relid, true) != NIL)
 		return false;

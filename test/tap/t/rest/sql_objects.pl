@@ -243,6 +243,7 @@ for my $run (1 .. 4)
 }
 is(tables('m'), 'rev', 'and no other table stays');
 move('m.rev', 'm.archive');
+sql('GRANT CREATE ON SCHEMA m TO stranger');
 $role = 'stranger';
 create('m.rev', 'id v');
 is(sql('TABLE on_rev; TABLE rev'), "4\n0|4", 'another role does not get its table below the view');

@@ -43,10 +43,10 @@ is(eve(dumped('eve.x', 'salaries')), 42501, "... nor in a dump's form");
 is(eve("IMPORT FOREIGN SCHEMA hr $_ FROM SERVER lake INTO eve"), 42501, "... nor by IMPORT $_") for q{}, 'LIMIT TO (salaries)';
 is(eve(q{CREATE FOREIGN TABLE mine (id int) SERVER lake; ALTER FOREIGN TABLE mine OPTIONS (SET namespace 'hr', SET "table" 'salaries'); INSERT INTO mine VALUES (7); TABLE mine}),
 	'7 42501', '... nor by ALTER');
-dba('GRANT USAGE ON SCHEMA hr TO eve');
+dba('GRANT CREATE ON SCHEMA hr TO eve');
 is(eve(q{CREATE FOREIGN TABLE hers (id int) SERVER lake OPTIONS (namespace 'hr'); DROP FOREIGN TABLE hers; IMPORT FOREIGN SCHEMA hr FROM SERVER lake INTO eve;
 	SELECT string_agg(relname, ',' ORDER BY relname) FROM pg_class WHERE relnamespace = 'eve'::regnamespace}), 'hers,mine', "IMPORT leaves other roles' tables out");
-dba('REVOKE USAGE ON SCHEMA hr FROM eve');
+dba('REVOKE CREATE ON SCHEMA hr FROM eve');
 is(eve(q{SELECT string_agg(table_name, ',' ORDER BY table_name) FROM bifang.tables; SELECT count(*) FROM bifang.ledgers WHERE table_name = 'salaries';
 	SELECT count(*) FROM bifang.jobs WHERE table_name = 'salaries'; SELECT table_name FROM bifang.serve_tables('lake', 'hr')}), 'hers,mine 0 0 hers', '... and so do the lists');
 is(eve("SELECT * FROM bifang.$_"), 42501, "a stranger cannot call $_")
@@ -137,7 +137,7 @@ is(ann(name_for('hr.hopeful', 'plain') =~ s/id\ int/id int CHECK (id > 0)/rx . '
 is(ann(q{CREATE FOREIGN TABLE hr.keyed (id text) SERVER lake OPTIONS (primary_key 'id'); DROP TABLE hr.keyed; CREATE FOREIGN TABLE hr.keyed (id char(3)) SERVER lake OPTIONS ("table" 'keyed');
 	CREATE FOREIGN TABLE hr.padded (id char(3)) SERVER lake OPTIONS (primary_key 'id'); DROP TABLE hr.padded; CREATE FOREIGN TABLE hr.padded (id char(3)) SERVER lake OPTIONS ("table" 'padded');
 	SELECT count(*) FROM hr.padded}), '0 42804', 'a new writer keeps the padding of the key');
-is(dba(q{CREATE ROLE gone; GRANT USAGE ON FOREIGN SERVER lake TO gone; GRANT USAGE ON SCHEMA hr TO gone; SET ROLE gone; SELECT FROM bifang.create_table('lake', 'hr', 'left', 'id int'); RESET ROLE;
+is(dba(q{CREATE ROLE gone; GRANT USAGE ON FOREIGN SERVER lake TO gone; GRANT CREATE ON SCHEMA hr TO gone; SET ROLE gone; SELECT FROM bifang.create_table('lake', 'hr', 'left', 'id int'); RESET ROLE;
 	DROP OWNED BY gone; DROP ROLE gone; CREATE ROLE gone; GRANT USAGE ON FOREIGN SERVER lake TO gone; GRANT ALL ON SCHEMA hr TO gone; SET ROLE gone;} . name_for('hr.x', 'left')) =~ s/^\s+//rx,
 	42501, "a new role does not get a dropped role's table");
 is(dba(q{CREATE ROLE former; GRANT USAGE ON FOREIGN SERVER lake TO former; GRANT ALL ON SCHEMA hr TO former; SET ROLE former; SELECT FROM bifang.create_table('lake', 'hr', 'passed', 'id int');

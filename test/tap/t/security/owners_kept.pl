@@ -4,9 +4,12 @@ use warnings;
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
+use Mirrors qw(allow_mirrors);
 
 my $dir = PostgreSQL::Test::Utils::tempdir();
 my $node = new_lake('owners_kept', options => "warehouse '$dir/lake'", fsync => 'off', client_min_messages => 'warning');
+allow_mirrors($node);
+$node->restart;
 my $database;
 local $ENV{PGPORT} = $node->port;
 
@@ -93,12 +96,20 @@ dba('DROP FOREIGN TABLE hr.pay');
 unlike(restore(former => 'writerless', $rows), qr/ERROR|error/x, 'a lake table that no foreign table reads is restored');
 is(eve('TABLE eve.waits') . q{ } . dba(name_for('pay', 'hr', 'pay') . 'TABLE pay'), '42501 42', '... and no empty second name replaces it');
 
+fresh('mirrored');
+dba(q{CREATE TABLE h (id int PRIMARY KEY); SELECT bifang.create_mirror('h', 'hm', 'lake');} . name_for('a_hm', 'public', 'hm'));
+is(dba('ALTER TABLE hm RENAME TO moved; SELECT table_name FROM bifang.iceberg_tables'), 'hm', 'a mirror is renamed without its lake table');
+enter('old_mirror');
+run_command([ 'sh', '-c', q{pg_dump --exclude-table-data=bifang.table_alias mirrored | sed "s/read_only 'true'/read_only 'false'/" | psql -q old_mirror} ]);
+is(dba('SELECT name FROM bifang.table_alias'), 'moved', '... and stays the writer in a dump without records');
+
 # ---- names
 
 fresh('names');
+ann('GRANT USAGE ON SCHEMA hr TO eve');
 eve(q{CREATE TABLE eve.mine (id int) USING bifang; SELECT FROM bifang.create_table('lake', 'eve', 'bare', 'id int')});
 sub request { my ($operation, $path, $body) = @_; return "SELECT status FROM bifang.rest_request('lake', '$operation', '$path', '$body')"; }
-is(eve($_), 42501, "no privilege on the schema: $_")
+is(eve($_), 42501, "USAGE on a tenant's schema gives no name there: $_")
 	for name_for('eve.x', 'hr', 'pay'), q{SELECT bifang.create_table('lake', 'hr', 'pay', 'id int')},
 	q{SELECT bifang.copy_query('lake', 'eve.x', 'SELECT 1 AS id', '{"namespace": "hr", "table": "pay"}')};
 is(eve(waiting('eve.waits', 'hr', 'pay') . 'SELECT bifang.create_missing_tables(); DROP FOREIGN TABLE eve.waits'), 42501, '... nor for a missing table');
@@ -108,7 +119,11 @@ is(eve(request(renameTable => '{}', '{"source": {"namespace": ["eve"], "name": "
 is(ann('CREATE TABLE public.t (id int) USING bifang') . dba(name_for('rep', 'public', 't')) . ann('DROP TABLE public.t'), q{}, "a superuser's second name waits");
 is(eve("CREATE TABLE public.t (id int) USING bifang; " . name_for('eve.t', 'public', 't') . 'CREATE TABLE public.u (id int) USING bifang; ALTER TABLE public.u RENAME TO t'),
 	'42501 42501 42501', '... and a stranger puts no rows below it');
+unlike(restore(names => 'orphans', $rows), qr/ERROR|error/x, '... and it fails no dump');
+$database = 'names';
 is(ann('CREATE TABLE public.t USING bifang AS SELECT 7 AS id') . dba('TABLE rep'), 7, "... but the last table's owner does");
+is(dba(q{GRANT ALL ON SCHEMA hr TO eve; SET ROLE eve; CREATE TABLE hr.once (id int) USING bifang; DROP TABLE hr.once; RESET ROLE; REVOKE ALL ON SCHEMA hr FROM eve})
+	. eve(q{SELECT bifang.undrop_table('lake', 'hr', 'once')}), 42501, 'undrop_table() needs the privilege on the schema too');
 dba('GRANT ALL ON SCHEMA hr TO eve');
 eve(waiting('hr.squats', 'hr', 'a') . waiting('hr.too', 'hr', 'b') . waiting('eve.far', 'public', 'c'));
 is(ann('CREATE TABLE hr.a (id int) USING bifang; CREATE TABLE public.c (id int) USING bifang') . dba('CREATE TABLE hr.b (id int) USING bifang'), q{},
