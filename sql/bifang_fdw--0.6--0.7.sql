@@ -146,8 +146,6 @@ CREATE OR REPLACE FUNCTION bifang.check(OUT foreign_table regclass, OUT severity
 	SELECT NULL, 'notice', l.path, 'left over: ' || l.what FROM bifang.leftovers() l
 	$$;
 
--- Time travel -------------------------------------------------------------------------------------
-
 -- Mirrors -----------------------------------------------------------------------------------------
 
 DROP FUNCTION bifang.upgrade_mirror_schema(name);

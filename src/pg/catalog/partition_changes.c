@@ -3,14 +3,17 @@
  */
 #include "pg/catalog/partition_changes.h"
 
+#include "access/xact.h"
 #include "catalog/partition.h"
 #include "catalog/pg_class.h"
 #include "catalog/pg_inherits.h"
 #include "miscadmin.h"
 #include "utils/lsyscache.h"
 #include "utils/rel.h"
+#include "utils/syscache.h"
 #include "utils/timestamp.h"
 
+#include "pg/catalog/feeds.h"
 #include "pg/catalog/option/options.h"
 #include "pg/catalog/rows/release.h"
 #include "pg/catalog/rows/rows.h"
@@ -19,6 +22,9 @@
 #include "pg/server/lists.h"
 
 #define KIND "partitions of "
+
+/* The last transaction of this session that has bound a foreign table to existing rows. */
+static FullTransactionId binder;
 
 static const char *
 kind_of(Oid parent)
@@ -34,7 +40,8 @@ can_record(void)
 		   bifang_release_is_served();
 }
 
-/* A table that this transaction has made had no rows at any earlier time. */
+/* True if the table had no rows at any earlier time. A new table of a restore, or a new name for a
+ * lake table, had some. */
 static bool
 is_new(Oid relid)
 {
@@ -42,7 +49,24 @@ is_new(Oid relid)
 	const bool was_created = rel->rd_createSubid != InvalidSubTransactionId;
 
 	RelationClose(rel);
-	return was_created;
+	return was_created && !FullTransactionIdEquals(binder, GetTopFullTransactionId());
+}
+
+/* Such a table has no server yet. If it gets old rows, its binding reports them. */
+static bool
+is_being_created(Oid relid)
+{
+	return get_rel_relkind(relid) == RELKIND_FOREIGN_TABLE &&
+		   !SearchSysCacheExists1(FOREIGNTABLEREL, ObjectIdGetDatum(relid));
+}
+
+static bool
+has_our_member(Oid relid)
+{
+	bifang_foreach_oid (member, find_all_inheritors(relid, NoLock, NULL))
+		if (!is_being_created(member) && bifang_table_is_ours(member))
+			return true;
+	return false;
 }
 
 /* The note spares the drop of a large heap table a search for each of its partitions. */
@@ -54,7 +78,7 @@ is_above_ours(Oid parent)
 
 	if (bifang_statement_has_note(has_none))
 		return false;
-	if (bifang_has_our_partition(ancestors != NIL ? llast_oid(ancestors) : parent))
+	if (has_our_member(ancestors != NIL ? llast_oid(ancestors) : parent))
 		return true;
 	bifang_statement_note(has_none);
 	return false;
@@ -70,41 +94,77 @@ forget_dropped_parents(void)
 }
 
 static void
-record(Oid parent, Oid partition)
+record(Oid parent)
 {
 	const TimestampTz now = GetCurrentTimestamp();
 
-	if (!can_record() || is_new(partition) ||
-		!(bifang_table_is_ours(partition) || bifang_has_our_partition(partition) ||
-		  is_above_ours(parent)))
-		return;
-	forget_dropped_parents();
 	bifang_catalog_set_work(&(BifangWork){0, kind_of(parent), now, now});
 }
 
-/* The indexes of partitions count as partitions too. */
-static bool
-is_partition(Oid relid)
+/* The indexes of partitions have parents too. */
+static List *
+parents_of(Oid relid)
 {
 	const char kind = get_rel_relkind(relid);
+	List *parents = NIL;
 
-	return get_rel_relispartition(relid) && kind != RELKIND_INDEX &&
-		   kind != RELKIND_PARTITIONED_INDEX;
+	if (kind != RELKIND_RELATION && kind != RELKIND_PARTITIONED_TABLE &&
+		kind != RELKIND_FOREIGN_TABLE)
+		return NIL;
+	bifang_foreach (const FormData_pg_inherits, link,
+					bifang_system_rows(InheritsRelationId, InheritsRelidSeqnoIndexId,
+									   Anum_pg_inherits_inhrelid, relid))
+		parents = lappend_oid(parents, link->inhparent);
+	return parents;
+}
+
+/* A feed is a child too, but shows no rows while its table travels. */
+static void
+note_change(Oid parent, Oid child)
+{
+	const char kind = get_rel_relkind(parent);
+
+	if (kind == RELKIND_INDEX || kind == RELKIND_PARTITIONED_INDEX || !can_record() ||
+		is_being_created(child) || is_new(child) || bifang_is_feed(child) ||
+		!(has_our_member(child) || is_above_ours(parent)))
+		return;
+	forget_dropped_parents();
+	record(parent);
 }
 
 void
 bifang_partitions_note_access(ObjectAccessType access, Oid class, Oid object, int column,
 							  const void *arg)
 {
-	if (access == OAT_DROP && class == RelationRelationId && column == 0 && is_partition(object))
-		record(get_partition_parent(object, true), object);
-	else if (access == OAT_POST_ALTER && class == InheritsRelationId)
+	if (access == OAT_DROP && class == RelationRelationId && column == 0)
 	{
-		const Oid parent = ((const ObjectAccessPostAlter *) arg)->auxiliary_id;
-
-		if (get_rel_relkind(parent) == RELKIND_PARTITIONED_TABLE)
-			record(parent, object);
+		bifang_foreach_oid (parent, parents_of(object))
+			note_change(parent, object);
 	}
+	else if (access == OAT_POST_ALTER && class == InheritsRelationId)
+		note_change(((const ObjectAccessPostAlter *) arg)->auxiliary_id, object);
+}
+
+void
+bifang_partitions_note_other_history(Oid relid)
+{
+	binder = GetTopFullTransactionId();
+	bifang_foreach_oid (parent, can_record() && !bifang_is_feed(relid) ? parents_of(relid) : NIL)
+		record(parent);
+	if (can_record() && has_subclass(relid))
+		record(relid);
+}
+
+void
+bifang_partitions_record_all(void)
+{
+	List *parents = NIL;
+
+	bifang_foreach_oid (relid, bifang_foreign_tables(InvalidOid))
+		if (bifang_table_is_ours(relid) && !bifang_is_feed(relid))
+			parents = list_concat_unique_oid(parents, parents_of(relid));
+	bifang_foreach_oid (parent, parents)
+		record(parent);
 }
 
 TimestampTz

@@ -5,6 +5,7 @@
 
 #include "access/relation.h"
 #include "access/xact.h"
+#include "catalog/pg_inherits.h"
 #include "datatype/timestamp.h"
 #include "nodes/nodeFuncs.h"
 #include "optimizer/optimizer.h"
@@ -256,21 +257,56 @@ find_archived(const BifangOptions *o, const BfIceAt *at, const BifangPoint *p, b
 			   : NULL;
 }
 
-static void
-refuse_time(const BifangOptions *o, const BfIceMetadata *m, const BfError *why)
+BIFANG_NORETURN static void
+refuse_time(const BifangOptions *o, const BfIceMetadata *m, const char *why)
 {
 	int64 earliest = PG_INT64_MAX;
 
 	for (int32 i = 0; i < m->snapshots.n; i++)
 		if (!bf_ice_is_of_bifang(&m->snapshots.all[i]))
 			earliest = Min(earliest, m->snapshots.all[i].timestamp_ms);
-	ereport(ERROR,
-			(errcode(ERRCODE_UNDEFINED_FILE),
-			 errmsg("cannot travel back in table \"%s\": %s", get_rel_name(o->relid), why->text),
-			 earliest != PG_INT64_MAX
-				 ? errdetail("Its earliest snapshot is of %s.", bifang_time_text(earliest))
-				 : errdetail("It has not been flushed yet."),
-			 errhint("bifang.history() lists the times that can be read.")));
+	ereport(ERROR, (errcode(ERRCODE_UNDEFINED_FILE),
+					errmsg("cannot travel back in table \"%s\": %s", get_rel_name(o->relid), why),
+					earliest != PG_INT64_MAX
+						? errdetail("Its earliest snapshot is of %s.", bifang_time_text(earliest))
+						: errdetail("It has not been flushed yet."),
+					errhint("bifang.history() lists the times that can be read.")));
+}
+
+void
+bifang_point_refuse_unborn(const BifangOptions *o, const BifangPoint *p)
+{
+	refuse_time(o, p->table->metadata, "the table had no snapshot at that time");
+}
+
+/* True if main's first snapshot came after that time. One with a parent is not the first. */
+static bool
+begins_after(const BfIceMetadata *m, int64 ms)
+{
+	bool has_first = bf_ice_ref(m, BF_ICE_BRANCH_MAIN) == NULL && m->snapshot_log.n == 0;
+
+	for (int32 i = 0; i < m->snapshots.n; i++)
+	{
+		const BfIceSnapshot *s = &m->snapshots.all[i];
+
+		if (bf_ice_is_of_bifang(s))
+			continue;
+		if (s->timestamp_ms <= ms)
+			return false;
+		has_first |= s->parent_id == -1;
+	}
+	return has_first;
+}
+
+/* Only tables that can be read through a parent qualify. scan/read/past.c refuses them elsewhere.
+ */
+static bool
+is_unborn_member(const BifangOptions *o, const BifangPoint *p, int64 ms, Snapshot snap)
+{
+	return bifang_travel_of(o).timestamp != NULL && bifang_options_own(o) &&
+		   (has_superclass(o->relid) || has_subclass(o->relid)) &&
+		   begins_after(p->table->metadata, ms) &&
+		   bifang_archive_at(bifang_point_table_id(o, p->metadata_path, snap), ms, snap) == NULL;
 }
 
 static BifangHistory
@@ -324,7 +360,7 @@ refuse_point(const BifangOptions *o, const BfIceAt *at, Snapshot snap, const Bif
 	BifangHistory history;
 
 	if (f->status == BF_ERR_NOTFOUND && !f->is_archived && at->kind == BF_ICE_AT_TIME)
-		refuse_time(o, p->table->metadata, &f->err);
+		refuse_time(o, p->table->metadata, f->err.text);
 	if (f->status != BF_OK)
 		BIFANG_CHECK(bf_error_object(&f->err, p->metadata_path), &f->err);
 	history = history_of(o, p, snap);
@@ -355,6 +391,12 @@ find_point(MemoryContext cxt, const BifangOptions *o, Snapshot snap, bool missin
 	resolve(cxt, o, &at, snap, p, &f);
 	if (f.status == BF_OK && !f.is_thinned && !f.is_half)
 		return true;
+	if (f.status == BF_ERR_NOTFOUND && at.kind == BF_ICE_AT_TIME &&
+		is_unborn_member(o, p, at.time_ms, snap))
+	{
+		p->at = (BfIcePoint){.schema = p->table->schema, .past = true};
+		return true;
+	}
 	if (!missing_ok || (f.status != BF_OK && f.status != BF_ERR_NOTFOUND))
 		refuse_point(o, &at, snap, p, &f);
 	return false;

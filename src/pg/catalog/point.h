@@ -48,6 +48,10 @@ bifang_point_try_open(MemoryContext cxt, const BifangOptions *o, Snapshot snap, 
 extern void bifang_point_of(MemoryContext cxt, const BifangOptions *o, const char *metadata_path,
 							bool current, BifangPoint *out);
 
+/* Raises for a time before a table's first snapshot. A parent or child opens without a snapshot
+ * then, since it adds no rows to those of the others. */
+extern void bifang_point_refuse_unborn(const BifangOptions *o, const BifangPoint *p);
+
 /* How long the points of a lake table are all kept. */
 typedef struct BifangThinAge
 {

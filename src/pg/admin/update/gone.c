@@ -11,6 +11,7 @@
 #include "parser/parse_func.h"
 
 #include "pg/server/dump_script.h"
+#include "pg/server/preload.h"
 
 #define GONE(name)                                                                    \
 	PG_FUNCTION_INFO_V1(name);                                                        \
@@ -23,6 +24,24 @@
 
 GONE(bifang_is_current)
 GONE(bifang_upgrade_mirror_schema)
+
+PG_FUNCTION_INFO_V1(bifang_on_declaration);
+PG_FUNCTION_INFO_V1(bifang_start_worker);
+
+/* Two event triggers of release 0.6 call this until the update, so it must not fail. */
+Datum
+bifang_on_declaration(PG_FUNCTION_ARGS)
+{
+	PG_RETURN_NULL();
+}
+
+/* NULL says that a launcher runs already. */
+Datum
+bifang_start_worker(PG_FUNCTION_ARGS)
+{
+	bifang_require_preloading("the background worker");
+	PG_RETURN_NULL();
+}
 
 static bool
 is_gone(const GrantStmt *grant, Node *object)

@@ -21,6 +21,7 @@
 #include "pg/admin/update/old_options.h"
 #include "pg/admin/update/old_ownership.h"
 #include "pg/admin/update/old_rows.h"
+#include "pg/catalog/partition_changes.h"
 #include "pg/catalog/tables/creators.h"
 #include "pg/catalog/work/work.h"
 #include "pg/ddl/tables/fixed_time.h"
@@ -115,6 +116,7 @@ migrate(void)
 		(void) bifang_leases_begin_missing();
 	bifang_mirrors_migrate();
 	bifang_fix_stored_times();
+	bifang_partitions_record_all();
 	bifang_dumpers_extend(true);
 	end_pauses();
 }

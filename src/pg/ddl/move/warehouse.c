@@ -25,6 +25,7 @@
 #include "pg/catalog/consumers.h"
 #include "pg/catalog/feeds.h"
 #include "pg/catalog/key/key.h"
+#include "pg/catalog/partition_changes.h"
 #include "pg/catalog/work/bad_records.h"
 #include "pg/catalog/work/feed_states.h"
 #include "pg/ddl/options/servers.h"
@@ -176,6 +177,8 @@ move_rows(BfArena *a, const BifangTable *t)
 									 bifang_new_table_directory(&t->options, false), &properties);
 
 	bifang_remove_on_abort(path, 2);
+	bifang_foreach_oid (relid, bifang_bound_tables(&t->row))
+		bifang_partitions_note_other_history(relid);
 	replace(t, path);
 	write_rows(rel, rows);
 	tuplestore_end(rows);

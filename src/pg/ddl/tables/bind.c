@@ -38,6 +38,7 @@
 
 #include "pg/catalog/cache.h"
 #include "pg/catalog/option/options.h"
+#include "pg/catalog/partition_changes.h"
 #include "pg/catalog/point.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/bound.h"
@@ -209,6 +210,7 @@ nearest_table(const BifangLakeTable *wanted)
 static void
 tell_bound(const BifangOptions *o, const BifangLakeTable *row)
 {
+	bifang_partitions_note_other_history(o->relid);
 	bifang_layout_bind(o, row);
 	ereport(NOTICE, (errmsg("foreign table \"%s\" is bound to lake table %s.%s of catalog \"%s\", "
 							"which exists already",
@@ -438,6 +440,7 @@ bind_table(Oid relid)
 	if (is_dumped && bifang_options_own(&o))
 	{
 		bifang_writers_admit(relid, BIFANG_ARRIVES_DUMPED, false);
+		bifang_partitions_note_other_history(relid);
 		bifang_restore_begin(relid);
 	}
 	if (bifang_owns_lake_table(relid) && !(creates && bifang_options_own(&o)))

@@ -62,8 +62,7 @@ check_published(const BifangCopy *c, const BfSourceLeaf *leaf)
 					   "user must own it.")));
 }
 
-/* The changes of another leaf may have been read past. Before its update, the extension cannot
- * store which writers were awaited. */
+/* The changes of another leaf may have been read past. */
 BfSourceShape *
 bifang_copy_check(BifangCopy *c)
 {

@@ -227,7 +227,6 @@ take_table(const BifangMirrorSet *set, BifangMirror *m, const BifangSourceTable 
 	}
 	m->is_changed |= m->source != t->relid;
 	m->source = t->relid;
-	/* Before its update, the extension stores no other partitions than these. */
 	if (!bifang_mirror_takes_changes(m))
 	{
 		List *leaves = bifang_shape_leaf_oids(bifang_shape_parse(t->json));

@@ -6,6 +6,7 @@
 #include "access/parallel.h"
 #include "catalog/pg_class.h"
 #include "catalog/pg_inherits.h"
+#include "parser/parsetree.h"
 #include "utils/builtins.h"
 #include "utils/fmgrprotos.h"
 #include "utils/lsyscache.h"
@@ -61,7 +62,8 @@ refuse_parent(Oid parent, const char *detail)
 	ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 					errmsg("cannot read an earlier state of table \"%s\"", get_rel_name(parent)),
 					errdetail_internal("%s", detail),
-					errhint("Query its lake tables directly, or RESET the setting.")));
+					errhint("Query its lake tables directly, or through foreign tables with the "
+							"option of the setting's name.")));
 }
 
 /* A feed shows no waiting records while its table travels. */
@@ -74,20 +76,39 @@ has_only_present(Oid relid, const BifangOptions *o)
 }
 
 static void
-check_same_partitions(Oid parent, const List *members, int64 time_ms)
+check_same_partitions(Oid parent, const List *members, BfIceAt wanted)
 {
-	bifang_foreach_oid (member, members)
+	bifang_foreach_oid (member, wanted.kind == BF_ICE_AT_TIME ? members : NIL)
 	{
-		const TimestampTz changed = get_rel_relkind(member) == RELKIND_PARTITIONED_TABLE
-										? bifang_partitions_changed_at(member)
-										: 0;
+		const TimestampTz changed = bifang_partitions_changed_at(member);
 		const int64 changed_ms = changed / 1000 + BIFANG_UNIX_MSECS;
 
-		if (changed != 0 && changed_ms > time_ms)
+		if (changed != 0 && changed_ms > wanted.time_ms)
 			refuse_parent(parent,
-						  psprintf("A partition of \"%s\" was attached, detached or dropped at %s.",
+						  psprintf("The partitions or children of \"%s\" are known only since %s.",
 								   get_rel_name(member), bifang_time_text(changed_ms)));
 	}
+}
+
+/* Tables without a snapshot count as empty only beside one that had a snapshot. */
+static void
+check_one_was_flushed(const List *members, Snapshot snap)
+{
+	const BifangOptions *unborn = NULL;
+	BifangPoint point;
+
+	bifang_foreach_oid (member, members)
+	{
+		const BifangOptions *o = lake_options(member);
+
+		if (o == NULL || bifang_travel_of(o).timestamp == NULL)
+			continue;
+		if (!open_moved(o, snap, &point) || point.at.main != NULL)
+			return;
+		unborn = o;
+	}
+	if (unborn != NULL)
+		bifang_point_refuse_unborn(unborn, &point);
 }
 
 static void
@@ -109,8 +130,11 @@ check_all_travel(Oid parent, const List *members)
 		refuse_parent(parent,
 					  psprintf("The settings of time travel do not apply to the rows of \"%s\".",
 							   get_rel_name(staying)));
-	if (wanted.kind == BF_ICE_AT_TIME)
-		check_same_partitions(parent, members, wanted.time_ms);
+	/* A parent that has lost its last partition has no options to ask. */
+	if (list_length(members) == 1 && bifang_partitions_changed_at(parent) != 0 &&
+		get_rel_relkind(parent) == RELKIND_PARTITIONED_TABLE)
+		wanted = bifang_point_wanted(&(BifangOptions){.relid = parent, .time_travel = true});
+	check_same_partitions(parent, members, wanted);
 }
 
 /* The bounds can call the owner's functions. The files' statistics answer for most bounds. */
@@ -158,12 +182,42 @@ check_bounds(Oid parent, Oid member, Snapshot snap)
 	BifangPoint point;
 
 	if (o != NULL && get_partition_qual_relid(member) != NULL && open_moved(o, snap, &point) &&
-		travels_beyond_bounds(member))
+		(point.newest || point.at.main != NULL) && travels_beyond_bounds(member))
 		refuse_parent(parent, psprintf("Partition \"%s\" had rows outside its present bounds.",
 									   get_rel_name(member)));
 }
 
-/* A parent stays in the range table even if all its partitions were pruned. */
+/* The target of an INSERT is not read. */
+static bool
+is_written(const PlannedStmt *stmt, const RangeTblEntry *rte)
+{
+	for (int i = 0; i < list_length(stmt->resultRelations); i++)
+		if (rt_fetch(list_nth_int(stmt->resultRelations, i), stmt->rtable) == rte)
+			return !rte->inh;
+	return false;
+}
+
+/* The planner clears `inh` of a parent that has lost its last child, as if it were read with ONLY.
+ */
+static bool
+is_parent(const RangeTblEntry *rte)
+{
+	if (has_subclass(rte->relid))
+		return rte->inh;
+	return (rte->relkind == RELKIND_PARTITIONED_TABLE || rte->relkind == RELKIND_FOREIGN_TABLE) &&
+		   bifang_partitions_changed_at(rte->relid) != 0;
+}
+
+static void
+check_parent(Oid parent, const List *members, Snapshot snap)
+{
+	check_all_travel(parent, members);
+	check_one_was_flushed(members, snap);
+	bifang_foreach_oid (member, members)
+		check_bounds(parent, member, snap);
+}
+
+/* A parent stays in the range table even if all its partitions were pruned, and precedes them. */
 static void
 check_parents(const PlannedStmt *stmt, Snapshot snap)
 {
@@ -171,16 +225,18 @@ check_parents(const PlannedStmt *stmt, Snapshot snap)
 
 	bifang_foreach (const RangeTblEntry, rte, stmt->rtable)
 	{
-		List *members;
-
-		if (rte->rtekind != RTE_RELATION || !rte->inh || list_member_oid(checked, rte->relid) ||
-			!has_subclass(rte->relid))
+		if (rte->rtekind != RTE_RELATION || list_member_oid(checked, rte->relid) ||
+			is_written(stmt, rte))
 			continue;
-		members = find_all_inheritors(rte->relid, AccessShareLock, NULL);
-		checked = list_concat(checked, members);
-		check_all_travel(rte->relid, members);
-		bifang_foreach_oid (member, members)
-			check_bounds(rte->relid, member, snap);
+		if (is_parent(rte))
+		{
+			const List *members = find_all_inheritors(rte->relid, AccessShareLock, NULL);
+
+			checked = list_concat(checked, members);
+			check_parent(rte->relid, members, snap);
+		}
+		else if (has_superclass(rte->relid) || has_subclass(rte->relid))
+			check_one_was_flushed(list_make1_oid(rte->relid), snap);
 	}
 }
 
@@ -296,9 +352,8 @@ refuse_torn(const State *ahead, const State *behind)
 			 errdetail("\"%s\" has a snapshot of %s, but that of \"%s\" lacks a change of %s.",
 					   get_rel_name(ahead->relid), bifang_time_text(ahead->made_ms),
 					   get_rel_name(behind->relid), bifang_time_text(behind->lacking_ms)),
-			 errhint("Ask for a time before that change, or after the next flush of \"%s\" in "
-					 "bifang.history(). Or read each table in a statement of its own.",
-					 get_rel_name(behind->relid))));
+			 errhint("Read each table or partition in a statement of its own. To save a common "
+					 "state, lock the tables IN SHARE MODE and flush them in that transaction.")));
 }
 
 static void

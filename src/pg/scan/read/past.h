@@ -5,6 +5,7 @@
  *
  *   - Every table below a parent must travel. A heap partition has only its present rows.
  *   - A parent must have had its present partitions at the wanted time.
+ *   - A table without a snapshot at that time is empty, but only beside one that had a snapshot.
  *   - A partition's earlier rows must lie within its present bounds, by which PostgreSQL prunes,
  *     orders and joins partitions.
  *   - Tables are flushed one by one. No table may lack a change that is older than the snapshot of

@@ -176,5 +176,63 @@ like(at($after, 'ann', "$_; SELECT sum(n) FROM accounts WHERE id < 3"), qr/^5500
 	for 'ALTER TABLE accounts DETACH PARTITION b', 'DROP TABLE b', 'ALTER TABLE accounts DETACH PARTITION b; ALTER TABLE accounts ATTACH PARTITION b DEFAULT';
 prepare('DROP TABLE c');
 is(at(moment(), 'ann', 'SELECT sum(n) FROM accounts'), 100, 'later times are read');
+
+# Partitions without a snapshot.
+my $no_state = qr/^55000:\ cannot\ read\ an\ earlier\ state/x;
+my $unborn = qr/^58P01:.*no\ snapshot\ at\ that\ time/x;
+prepare(q{CREATE TABLE q (id int) PARTITION BY LIST (id); CREATE TABLE q1 PARTITION OF q FOR VALUES IN (1) USING bifang;
+	CREATE TABLE q2 PARTITION OF q FOR VALUES IN (2) USING bifang; INSERT INTO q VALUES (1)});
+my $too_early = moment();
+flush('q');
+$before = moment();
+prepare(q{CREATE TABLE q3 PARTITION OF q FOR VALUES IN (3) USING bifang; INSERT INTO q VALUES (3);
+	BEGIN; CREATE TABLE q4 (id int) USING bifang; ALTER TABLE q ATTACH PARTITION q4 FOR VALUES IN (4); COMMIT; SELECT FROM pg_sleep(0.002); INSERT INTO q VALUES (1); SELECT FROM bifang.flush('q1')});
+$torn = moment();
+for my $stage ('in the log', 'flushed since')
+{
+	is(at($before, 'ann', $_), 1, "$stage: empty and later partitions add nothing") for 'TABLE q', 'SELECT count(*) FROM q', "$in_worker; SELECT max(id) FROM q";
+	like(at($before, 'ann', 'TABLE q3'), $unborn, "$stage: but cannot be read alone");
+	like(at($too_early, 'ann', 'TABLE q'), $unborn, "$stage: nor without one that had a snapshot");
+	like(at($torn, 'ann', 'TABLE q'), qr/^55000:.*no\ common\ state/x, "$stage: their unflushed rows count");
+	flush('q');
+}
+is(at($before, 'ann', 'INSERT INTO q2 VALUES (2) RETURNING id'), 2, 'they take rows');
+
+# The way to a common state, with a writer that waits for the lock.
+my $writer = $node->background_psql('postgres');
+prepare('INSERT INTO q VALUES (1), (2); BEGIN; LOCK TABLE q IN SHARE MODE');
+$writer->query_until(qr/sent/x, "\\echo sent\nINSERT INTO q VALUES (1), (2), (3);\n");
+$node->poll_query_until('postgres', q{SELECT count(*) = 1 FROM pg_locks WHERE NOT granted});
+flush('q');
+my $saved = sql('SELECT clock_timestamp()');
+sql('SELECT FROM pg_sleep(0.002); COMMIT');
+$writer->query('SELECT 1');
+$writer->quit;
+for my $stage ('in the log', 'flushed since')
+{
+	is(at($saved, 'ann', 'SELECT count(*) FROM q'), 5, "$stage: a flush under a lock saves a common state");
+	flush('q');
+}
+
+# Other ways to gain or lose rows.
+prepare(q{CREATE TABLE par (id int) USING bifang; CREATE TABLE kid (id int) USING bifang; ALTER TABLE kid INHERIT par; CREATE TABLE z (id int) USING bifang;
+	CREATE TABLE r (id int) PARTITION BY LIST (id); CREATE TABLE r1 PARTITION OF r FOR VALUES IN (1) USING bifang;
+	INSERT INTO par VALUES (1); INSERT INTO kid VALUES (2); INSERT INTO z VALUES (8); INSERT INTO r VALUES (1)});
+flush(qw(par kid z r));
+$before = moment();
+is(at($before, 'ann', 'SELECT sum(id) FROM par'), 3, 'a parent by inheritance');
+like(at($before, 'NONE', "RESET bifang.as_of_timestamp; $_; SET LOCAL bifang.as_of_timestamp = '$before'; TABLE par"), $no_state, $_)
+	for 'ALTER TABLE kid NO INHERIT par', 'DROP TABLE kid', 'ALTER TABLE z INHERIT par', 'ALTER TABLE z INHERIT kid';
+like(as('ann', "$_; SET LOCAL bifang.as_of_timestamp = '$before'; TABLE r"), $no_state, $_)
+	for q{CREATE FOREIGN TABLE r8 PARTITION OF r FOR VALUES IN (8) SERVER lake OPTIONS ("table" 'z')},
+	q{CREATE FOREIGN TABLE r8 () SERVER lake OPTIONS ("table" 'z'); ALTER TABLE r ATTACH PARTITION r8 FOR VALUES IN (8)}, 'ALTER TABLE r DETACH PARTITION r1';
+prepare('ALTER TABLE kid NO INHERIT par; ANALYZE par; ALTER TABLE z INHERIT kid; ALTER TABLE q DETACH PARTITION q2');
+like(at($before, 'ann', 'TABLE par'), $no_state, 'a parent that has lost its last child');
+
+my $archive = $node->basedir . '/dump';
+run_log([ 'pg_dump', '-Fc', '-f', $archive, $node->connstr('postgres') ]);
+$node->safe_psql('postgres', 'CREATE DATABASE restored');
+ok(run_log([ 'pg_restore', '-1', '-d', $node->connstr('restored'), $archive ]), 'a restore in one transaction');
+like(($node->psql('restored', "SET bifang.as_of_timestamp = '$before'; TABLE $_"))[2], qr/cannot\ read\ an\ earlier\ state/x, "... knows no earlier members of $_") for qw(q kid);
 is(sql('DROP TABLE accounts; DROP EXTENSION bifang_fdw CASCADE; DROP TABLE mixed'), q{}, 'partitions go with their parent, and with the extension');
 done_testing();

@@ -28,7 +28,7 @@ bifang_lake_report_time_travel(const BifangPoint *p, const BifangOptions *o)
 {
 	BfIceAt wanted;
 
-	if (!p->at.past || p->table_id == 0 || !OidIsValid(o->relid))
+	if (!p->at.past || p->at.main == NULL || p->table_id == 0 || !OidIsValid(o->relid))
 		return;
 	wanted = bifang_point_wanted(o);
 	if (wanted.kind != BF_ICE_AT_TIME || !is_unreported(o->relid, wanted.time_ms))
