@@ -5,6 +5,7 @@
 
 #include "utils/snapmgr.h"
 
+#include "pg/catalog/travel.h"
 #include "pg/maintain/publish.h"
 #include "pg/table/table.h"
 
@@ -14,7 +15,7 @@ bifang_feed_current_mark(const BifangOptions *feed)
 	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
 	BifangFeedMark mark;
 
-	if (!bifang_feed_mark(feed, snap, &mark))
+	if (bifang_travel_is_past(bifang_travel_of(feed)) || !bifang_feed_mark(feed, snap, &mark))
 		ereport(ERROR,
 				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 				 errmsg("cannot ingest while a time travel or change feed setting is active"),
