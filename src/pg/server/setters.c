@@ -7,8 +7,6 @@
 #include "miscadmin.h"
 #include "utils/plancache.h"
 
-#include "pg/server/settings.h"
-
 BifangSetters bifang_setters;
 
 bool
@@ -53,15 +51,15 @@ ASSIGN_HOOK(assign_ref, 2)
 ASSIGN_HOOK(assign_position, 3)
 
 GucStringAssignHook
-bifang_setters_assign_hook(const void *variable)
+bifang_setters_assigner(const char *name)
 {
-	if (variable == &bifang_as_of_snapshot)
+	if (strcmp(name, "bifang.as_of_snapshot") == 0)
 		return assign_snapshot;
-	if (variable == &bifang_as_of_timestamp)
+	if (strcmp(name, "bifang.as_of_timestamp") == 0)
 		return assign_timestamp;
-	if (variable == &bifang_ref)
+	if (strcmp(name, "bifang.ref") == 0)
 		return assign_ref;
-	return variable == &bifang_changes_since ? assign_position : NULL;
+	return strcmp(name, "bifang.changes_since") == 0 ? assign_position : NULL;
 }
 
 bool

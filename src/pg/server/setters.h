@@ -24,8 +24,8 @@ extern BifangSetters bifang_setters;
 
 /* The last step of these settings' check hooks. Returns false if it runs out of memory. */
 extern bool bifang_setters_note(char **value, void **extra, GucSource source);
-/* Returns the assign hook for a setting's variable, or NULL if it is no setting of time travel. */
-extern GucStringAssignHook bifang_setters_assign_hook(const void *variable);
+/* Returns the assign hook of a setting, or NULL if it is no setting of time travel. */
+extern GucStringAssignHook bifang_setters_assigner(const char *name);
 /* True if another role than the session's has set one of the settings. */
 extern bool bifang_setters_exist(void);
 

@@ -189,7 +189,7 @@ define(const BfSetting *s)
 	else
 		DefineCustomStringVariable(s->name, s->about, s->more, value,
 								   s->initial != NULL ? s->initial : "", who, 0, check,
-								   bifang_setters_assign_hook(value), NULL);
+								   bifang_setters_assigner(s->name), NULL);
 }
 
 void
