@@ -112,7 +112,7 @@ works('of another type', 'SET plan_cache_mode = force_generic_plan; PREPARE p(nu
 works('an init plan', 'SELECT count(*) FROM int_identity WHERE v = (SELECT max(v) FROM wanted)', $n);
 works('a nested loop', "$loops SELECT count(i.v) FROM wanted w LEFT JOIN int_identity i ON i.v = w.v", 2 * $n);
 works('LATERAL', "$loops SELECT sum(x.n) FROM wanted w, LATERAL (SELECT count(*) AS n FROM int_identity i WHERE i.v = w.v) x", 2 * $n);
-works('a correlated subquery', 'SELECT sum((SELECT count(*) FROM int_identity i WHERE i.v = w.v)) FROM wanted w', 2 * $n);
+works('a correlated subquery', 'SET bifang.subquery_joins = off; SELECT sum((SELECT count(*) FROM int_identity i WHERE i.v = w.v)) FROM wanted w', 2 * $n);
 works('a cursor', 'BEGIN; DECLARE c CURSOR FOR SELECT v FROM int_identity WHERE v = (SELECT max(v) FROM wanted); FETCH 1 FROM c; MOVE ALL FROM c; COMMIT', '99');
 works('a cursor WITH HOLD', 'BEGIN; DECLARE c CURSOR WITH HOLD FOR SELECT v FROM int_identity WHERE v = (SELECT max(v) FROM wanted); COMMIT; FETCH 1 FROM c; CLOSE c', '99');
 works('a scrollable cursor', 'BEGIN; DECLARE c SCROLL CURSOR FOR SELECT v FROM int_identity WHERE v = 99; MOVE ALL FROM c; FETCH FIRST FROM c; COMMIT', '99');
