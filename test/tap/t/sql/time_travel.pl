@@ -32,7 +32,7 @@ sql('CREATE ROLE ann; CREATE ROLE eve; CREATE ROLE heir IN ROLE ann; GRANT USAGE
 
 # Who may travel.
 prepare(q{CREATE TABLE keys (k text PRIMARY KEY) USING bifang; INSERT INTO keys VALUES ('old'), ('kept'); SELECT FROM bifang.flush('keys');
-	CREATE FUNCTION secret(text) RETURNS text STABLE PARALLEL SAFE SECURITY DEFINER LANGUAGE plpgsql AS $$ BEGIN RETURN (SELECT 'secret' FROM keys WHERE k = $1); END $$;
+	CREATE FUNCTION secret(text) RETURNS text STABLE PARALLEL SAFE SECURITY DEFINER LANGUAGE plpgsql AS $$ BEGIN RETURN (SELECT 'secret' FROM public.keys WHERE k = $1); END $$;
 	CREATE VIEW key_view AS TABLE keys;
 	CREATE TABLE orders (k text); CREATE TABLE checked (k text CHECK (secret(k) IS NULL)); CREATE TABLE late (k text);
 	CREATE FUNCTION unspent() RETURNS trigger SECURITY DEFINER LANGUAGE plpgsql
