@@ -94,7 +94,7 @@ for my $mode ('depth-first', 'backwards')
 		is(said("BEGIN; CREATE FOREIGN TABLE $t $case->[0]; INSERT INTO $t VALUES ($case->[1]); $sorted COMMIT; SELECT bifang.flush('$t')"), '', "$mode: $case->[0]");
 		my $want = ours("CREATE TEMP TABLE want (LIKE $t); INSERT INTO want VALUES ($case->[1]); TABLE want");
 		my $columns = $case->[0] =~ s/ OPTIONS.*//r;
-		is(answer("TABLE $t") . answer("CREATE FOREIGN TABLE $t $columns; TABLE $t", 'other'), $want x 2, '... has its row here and for another engine');
+		is(answer("TABLE $t") . answer("CREATE FOREIGN TABLE $t $columns OPTIONS (table '$t'); TABLE $t", 'other'), $want x 2, '... has its row here and for another engine');
 		my $m = $peer->metadata($t);
 		my %first = map { $_->{id} => $_->{name} } @{ $m->{schemas}[0]{fields} };
 		is_deeply([ grep { ($first{ $_->{id} } // $_->{name}) ne $_->{name} } @{ $m->{schemas}[-1]{fields} } ], [], '... and no id with two meanings')

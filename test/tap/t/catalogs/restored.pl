@@ -57,7 +57,7 @@ sub create
 	sql($create . ($case->{key} ? q{ OPTIONS (primary_key 'i')} : q{}) . "; CREATE TABLE ${t}_twin (i int, s text)");
 	sql("SELECT bifang.set_property('$t', 'format-version', '3')") if $case->{version};
 	sql(both($t, rows(1, 10)) . ($case->{is_new} ? q{} : on($t, $flush)) . both($t, rows(11, 20) . q{DELETE FROM @ WHERE i IN (1, 11); UPDATE @ SET s = 'new' WHERE i IN (4, 14);}));
-	return theirs($create);
+	return theirs("$create OPTIONS (table '$t')");
 }
 
 sub go_on
