@@ -293,7 +293,7 @@
 	  "Id of the snapshot to read. Makes the table read-only.")                                    \
 	X(as_of_timestamp, "as_of_timestamp", TIME, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, LAKES, \
-	  "A past time as of which the table is read. It is stored in UTC. Makes the table read-only.") \
+	  "A past time as of which the table is read, stored in UTC. Makes the table read-only.")      \
 	X(ref, "ref", TEXT, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, LAKES, \
 	  "Branch or tag to read. Makes the table read-only.")                                         \
