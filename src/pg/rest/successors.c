@@ -11,6 +11,7 @@
 #include "utils/lsyscache.h"
 
 #include "pg/catalog/key/key.h"
+#include "pg/catalog/partition_changes.h"
 #include "pg/catalog/tables/bound.h"
 #include "pg/catalog/tables/candidates.h"
 #include "pg/catalog/work/warnings.h"
@@ -273,6 +274,7 @@ show_successor(BifangRest *r, const BifangTable *successor, Oid relid, const For
 	if (!bifang_table_is_ours(relid))
 		return;
 	key = wanted_key(relid, successor->ice);
+	bifang_partitions_note_other_history(relid);
 	if (differs)
 	{
 		bifang_bind_by_names_that_exist(relid, schema);

@@ -77,13 +77,21 @@ beats(const Candidate *c, const Candidate *other, bool trusts_name)
 	return trusts_name && c->is_namesake > other->is_namesake;
 }
 
+/* A read-only table would take the lake table from the possible writer of another owner. */
+static bool
+takes_from(const Candidate *c, const Candidate *other)
+{
+	return other->is_writable && !c->is_writable &&
+		   bifang_relation_owner(c->relid) != bifang_relation_owner(other->relid);
+}
+
 /* An owner that has the other owner's privileges gains nothing by a wrong choice. */
 static bool
 is_undisputed(const Candidate *c, const List *candidates, bool trusts_name)
 {
 	bifang_foreach (const Candidate, other, candidates)
 		if (!beats(c, other, trusts_name) &&
-			(beats(other, c, trusts_name) ||
+			(beats(other, c, trusts_name) || takes_from(c, other) ||
 			 !has_privs_of_role(bifang_relation_owner(c->relid),
 								bifang_relation_owner(other->relid))))
 			return false;

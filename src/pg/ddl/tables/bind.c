@@ -508,10 +508,18 @@ change_field_ids(Oid relid, const BfSchema *from, const BfSchema *to)
 	CommandCounterIncrement();
 }
 
+/* The foreign table gets another lake table, with other fields and another history. */
+static void
+leave_former_table(Oid relid)
+{
+	change_field_ids(relid, NULL, NULL);
+	bifang_partitions_note_other_history(relid);
+}
+
 void
 bifang_bind_by_names(Oid relid, const BifangLakeTable *row)
 {
-	change_field_ids(relid, NULL, NULL);
+	leave_former_table(relid);
 	bind_columns(relid, row);
 	CommandCounterIncrement();
 }
@@ -560,7 +568,7 @@ bifang_bind_to_new_table(Oid relid)
 	bifang_options_get(relid, &o);
 	o.table = bifang_name_unused(bifang_catalog_enter(&o).name, (BifangName){o.ns, o.table});
 	bifang_bind_options(relid, o.ns, o.table);
-	change_field_ids(relid, NULL, NULL);
+	leave_former_table(relid);
 	create_lake_table(&o, bifang_columns_of_relation(relid), false, &row);
 	bind_columns(relid, &row);
 	CommandCounterIncrement();

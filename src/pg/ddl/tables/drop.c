@@ -49,6 +49,7 @@
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/preload.h"
 #include "pg/table/write/modify.h"
 #include "pg/table/owner/owner.h"
@@ -382,11 +383,23 @@ refuse_wiped(const BifangLakeTable *row)
 	bifang_arena_free(arena);
 }
 
-static void
-check_may_undrop(const BifangOptions *o, const BifangDropped *d)
+/* Returns the last drop of the name that the user may undo. Only the server's owner gets NULL. */
+static const BifangDropped *
+last_own_drop(const BifangOptions *o, const char *catalog)
 {
-	if (d == NULL || !bifang_owner_may_remove(o, &d->table))
-		bifang_check_server_owner(o->serverid);
+	const BifangName name = {o->ns, o->table};
+	const BifangDropped *last = NULL;
+
+	bifang_foreach (const BifangDropped, d, bifang_dropped_tables())
+		if (strcmp(d->table.catalog, catalog) == 0 &&
+			bifang_name_equal(name, (BifangName){d->table.ns, d->table.name}) &&
+			bifang_owner_may_remove(o, &d->table) &&
+			(last == NULL || d->dropped_at > last->dropped_at))
+			last = d;
+	if (last != NULL)
+		return last;
+	bifang_check_server_owner(o->serverid);
+	return bifang_dropped_last(catalog, name);
 }
 
 Datum
@@ -400,8 +413,7 @@ bifang_undrop_table(PG_FUNCTION_ARGS)
 
 	bifang_require_preloading("lake tables");
 	bifang_name_arguments("bifang.undrop_table()", fcinfo, &o);
-	check_may_undrop(&o,
-					 bifang_dropped_last(bifang_catalog_of(&o).name, (BifangName){o.ns, o.table}));
+	(void) last_own_drop(&o, bifang_catalog_of(&o).name);
 	bifang_check_catalog_owner(&o);
 	bifang_refuse_outside(&o, "bifang.undrop_table()");
 	/* After DROP SERVER the catalog's name may be taken by a stranger. */
@@ -410,11 +422,10 @@ bifang_undrop_table(PG_FUNCTION_ARGS)
 	catalog = bifang_catalog_claim(&o);
 	bifang_refuse_existing(&o, &row);
 	bifang_check_name_claims(&o, (BifangName){o.ns, o.table});
-	d = bifang_dropped_last(catalog, (BifangName){o.ns, o.table});
+	d = last_own_drop(&o, catalog);
 	if (d != NULL)
 	{
 		(void) bifang_lock_table(d->table.id, BIFANG_TABLE_DROP);
-		check_may_undrop(&o, d);
 		owner = bifang_lake_owner(&d->table);
 	}
 	if (d == NULL || !bifang_dropped_take(d))

@@ -1,6 +1,7 @@
 # A tenant manages its own lake tables without the server's owner, and a second name follows the table that writes.
 use strict;
 use warnings;
+use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
@@ -35,5 +36,34 @@ is(as_role(eve => $load), 200, 'a second name opens the files');
 as_role(ann => q{ALTER TABLE a.t SET (time_travel = 'off')});
 is(as_role(eve => $load), 403, 'but not if the writer hides its history');
 like(as_role(eve => $_), qr/\A(?:0A000|55000|42809)\z/x, "nor does $_") for q{SELECT bifang.create_consumer('a.second', 'hers')}, q{SELECT bifang.read_point('a.second')};
+
+$node->safe_psql('postgres', 'GRANT CREATE ON SCHEMA public TO ann, eve');
+as_role($_ => "CREATE TABLE k USING bifang AS SELECT '$_' AS who; DROP TABLE k") for qw(ann eve);
+is(as_role(ann => q{SELECT bifang.undrop_table('lake', 'public', 'k'); IMPORT FOREIGN SCHEMA public LIMIT TO (k) FROM SERVER lake INTO public; TABLE k}), "\nann",
+	"she undoes her own drop, although another role has dropped that name since");
+
+my $swap = join q{}, map { qq{SELECT FROM bifang.rest_request('lake', 'renameTable', '{}',
+	'{"source": {"namespace": ["public"], "name": "$_->[0]"}, "destination": {"namespace": ["public"], "name": "$_->[1]"}}');} } [qw(u2 u2old)], [qw(u2n u2)];
+is(as_role(ann => qq{CREATE TABLE u (id int) PARTITION BY LIST (id); CREATE TABLE u1 PARTITION OF u FOR VALUES IN (1) USING bifang;
+	CREATE TABLE u2 PARTITION OF u FOR VALUES IN (2) USING bifang; INSERT INTO u VALUES (1), (2); SELECT FROM bifang.flush('u'), pg_sleep(0.01);
+	SELECT clock_timestamp() AS earlier \\gset
+	SELECT FROM pg_sleep(0.01); CREATE TABLE u2n USING bifang AS TABLE u2; SELECT FROM bifang.flush('u2n'); $swap
+	SET bifang.as_of_timestamp = :'earlier'; TABLE u}), '55000', 'a parent has no state from before the swap of a partition');
+
+# A superuser's restore gives no role a table that it could not have had.
+sub restored
+{
+	my ($database, $options, $sql) = @_;
+
+	$node->safe_psql('postgres', "CREATE DATABASE $database");
+	$node->safe_psql($database, 'CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw; GRANT USAGE ON FOREIGN SERVER lake TO ann') if $options;
+	my $messages = (run_command([ 'sh', '-c', "pg_dump --include-foreign-data=lake $options '${\ $node->connstr('postgres') }' | psql -qX '${\ $node->connstr($database) }'" ]))[1];
+	return $sql ? $node->safe_psql($database, $sql) : $messages;
+}
+as_role(eve => q{CREATE TABLE x (id int) USING bifang; CREATE FOREIGN TABLE w () SERVER lake OPTIONS ("table" 'x'); ALTER FOREIGN TABLE w OPTIONS (SET namespace 'a', SET "table" 'pay')});
+is(restored('whole', q{}, q{SELECT count(*) FROM bifang.iceberg_tables WHERE table_name = 'pay'}), 0, "a stranger's second name gets no lake table in her schema");
+as_role(ann => 'CREATE FOREIGN TABLE a.ren (id int) SERVER lake; INSERT INTO a.ren VALUES (1); ALTER TABLE a.ren RENAME TO ren2');
+as_role(postgres => q{CREATE FOREIGN TABLE a.ren () SERVER lake OPTIONS ("table" 'ren')});
+like(restored('part', '-n a'), qr/cannot\ tell\ which\ foreign\ table\ writes\ lake\ table\ a[.]ren/x, "a superuser's read-only namesake does not take her table");
 
 done_testing();
