@@ -160,11 +160,10 @@ SELECT metadata_location IS NULL AS hidden FROM bifang.tables WHERE table_name =
 SET ROLE bifang_wl_owner;
 SELECT files, rows FROM bifang.commit('owned');
 SELECT * FROM bifang.check('owned');
-SELECT bifang.drop_table('wl', 'wl', 'owned');
-RESET ROLE;
 
 -- Dropping a lake table: the files stay, or go; the foreign table then has nothing to show.
 SELECT bifang.drop_table('wl', 'wl', 'owned');
+RESET ROLE;
 SELECT * FROM owned;
 SELECT regexp_replace(metadata_location, 'file://(.*)/metadata/.*', '\1') AS dir FROM bifang.tables
 	WHERE namespace = 'wl' AND table_name = 'p' \gset
