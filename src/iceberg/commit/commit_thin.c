@@ -3,7 +3,6 @@
  */
 #include "iceberg/commit/commit_thin.h"
 
-#include "base/ascii.h"
 #include "base/minmax.h"
 #include "base/sort.h"
 #include "iceberg/commit/write_properties.h"
@@ -35,6 +34,7 @@ typedef struct Node
 {
 	const BfIceSnapshot *snapshot;
 	BfIceGap gap;	   /* grows as ancestors are thinned */
+	int64_t since_ms;  /* the first change in the gap (table/changed.h) */
 	const char *mark;  /* one of those above, or NULL if it is no routine snapshot */
 	int64_t logged_ms; /* its time in the snapshot log; 0 if it is not there */
 	int32_t children;
@@ -95,23 +95,6 @@ bf_ice_lists_own_files(const char *name)
 		   (end - uuid_length)[BFI_UUID_VERSION_AT] == BFI_UUID_OWN_FILES;
 }
 
-BfIceChanged
-bf_ice_changed(const BfIceSnapshot *s)
-{
-	const char *text = bf_ice_summary(s, BF_ICE_CHANGED);
-	const char *comma = text != NULL && s->timestamp_ms > 0 ? strchr(text, ',') : NULL;
-	int64_t first = -1, last = -1;
-
-	if (comma != NULL)
-	{
-		(void) bf_ascii_number(text, (size_t) (comma - text), s->timestamp_ms, &first);
-		(void) bf_ascii_number(comma + 1, strlen(comma + 1), s->timestamp_ms, &last);
-	}
-	if (first < 0 || last < 0)
-		return (BfIceChanged){0, s->timestamp_ms};
-	return (BfIceChanged){s->timestamp_ms - first, s->timestamp_ms - last};
-}
-
 /* Reading the history ------------------------------------------------------------------------- */
 
 /* The branch bifang ends where its ancestors are main's. */
@@ -148,6 +131,7 @@ read_history(Thinning *t, BfError *err)
 
 		node->snapshot = &snapshots->all[i];
 		node->gap = bf_ice_gap(node->snapshot);
+		node->since_ms = bf_ice_first_thinned_change(node->snapshot);
 		node->mark = bf_ice_summary(node->snapshot, BF_ICE_ROUTINE);
 		ancestor = node_of(t, node->gap.ancestor_id);
 		if (ancestor != NULL)
@@ -585,11 +569,16 @@ thin_line(const Line *line)
 	for (int32_t i = 0; i + 1 < line->n; i++)
 	{
 		Node *node = line->nodes[i];
-		BfIceGap *gap = &line->nodes[i + 1]->gap;
+		Node *child = line->nodes[i + 1];
+		BfIceGap *gap = &child->gap;
+		int64_t since_ms;
 
 		if (node->kept)
 			continue;
 		node->thinned = true;
+		since_ms = bf_ice_first_change(node->snapshot);
+		since_ms = BF_MIN(since_ms, node->since_ms);
+		child->since_ms = BF_MIN(child->since_ms, since_ms);
 		gap->ancestor_id = node->gap.ancestor_id;
 		gap->first_sequence = node->gap.first_sequence;
 		gap->first_ms = node->gap.first_ms;
@@ -688,6 +677,9 @@ write_summary(const Node *node, json_t *list, BfError *err)
 	BF_TRY(put_summary(node, list, BF_ICE_ROUTINE, node->mark, err));
 	if (node->gap.ancestor_id == node->snapshot->parent_id)
 		return BF_OK;
+	(void) snprintf(gap, sizeof gap, "%lld", (long long) node->since_ms);
+	if (!bf_ice_is_of_bifang(node->snapshot))
+		BF_TRY(put_summary(node, list, BF_ICE_THINNED_SINCE, gap, err));
 	bf_ice_gap_format(&node->gap, gap);
 	return put_summary(node, list, BF_ICE_THINNED, gap, err);
 }
@@ -695,18 +687,14 @@ write_summary(const Node *node, json_t *list, BfError *err)
 static BfStatus
 put_changed(const Thinning *t, const Node *node, json_t *list, BfError *err)
 {
-	const BfIceChanged *changed = &t->job->changed;
 	const BfIceSnapshot *s = node->snapshot;
 	const char *text;
 
 	if (s->sequence_number <= t->job->heads_sequence || node->logged_ms == 0 ||
-		changed->last_ms == 0 || s->operation == NULL || strcmp(s->operation, "replace") == 0)
+		s->operation == NULL || strcmp(s->operation, "replace") == 0)
 		return BF_OK;
 	BF_TRY_PTR(t->commit.arena, text,
-			   bf_arena_printf(t->commit.arena, "%lld,%lld",
-							   (long long) BF_MAX(s->timestamp_ms - changed->first_ms, 0),
-							   (long long) BF_MAX(s->timestamp_ms - changed->last_ms, 0)),
-			   err);
+			   bf_ice_changed_text(t->commit.arena, &t->job->changed, s->timestamp_ms), err);
 	return put_summary(node, list, BF_ICE_CHANGED, text, err);
 }
 

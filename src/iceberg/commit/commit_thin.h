@@ -55,6 +55,7 @@
 
 #include "iceberg/commit/write_properties.h"
 #include "iceberg/table/archive.h"
+#include "iceberg/table/changed.h"
 
 /*
  * Minimum number of main's newest snapshots that are kept without a gap in a table with a short
@@ -78,22 +79,6 @@ bf_ice_sweep_old_metadata(const BfIceMetadata *m, void *root, BfError *err) BF_M
  * names. Garbage removal need not read such a manifest.
  */
 extern bool bf_ice_lists_own_files(const char *name);
-
-/*
- * Summary key of a flush: how many milliseconds before the snapshot PostgreSQL made the flush's
- * first and last change, as in "830,12".
- */
-#define BF_ICE_CHANGED "bifang.changed"
-
-/* The times of the first and the last change in a flush. A time that is not known is 0. */
-typedef struct BfIceChanged
-{
-	int64_t first_ms;
-	int64_t last_ms;
-} BfIceChanged;
-
-/* Returns a snapshot's BF_ICE_CHANGED. Without that key, last_ms is the snapshot's own time. */
-extern BfIceChanged bf_ice_changed(const BfIceSnapshot *s);
 
 /*
  * Describes a maintenance job for the removal of old routine snapshots (thinning). The job has made

@@ -5,8 +5,9 @@
 
 #include "base/minmax.h"
 #include "base/same_text.h"
-#include "iceberg/commit/commit_thin.h"
 #include "iceberg/spec/internal.h"
+#include "iceberg/table/archive.h"
+#include "iceberg/table/changed.h"
 #include "iceberg/table/history.h"
 
 #define TRANSACTION_MS 60000

@@ -77,6 +77,7 @@ bf_ice_archived_json(BfArena *a, const BfIceMetadata *m, const BfIceSnapshot *s,
 	BF_TRY(copy_keys(s, false, summary, err));
 	BF_TRY(copy_keys(s, true, summary, err));
 	(void) json_object_del(summary, BF_ICE_THINNED);
+	(void) json_object_del(summary, BF_ICE_THINNED_SINCE);
 	if (bf_ice_is_barrier(s))
 		BF_TRY(bfi_json_set(summary, "operation", json_string("replace"), err));
 	BF_TRY(bf_buffer_new(a, BF_ICE_JSON_BYTES_MAX, &text, err));

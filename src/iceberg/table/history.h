@@ -27,6 +27,8 @@
  * members of a BfIceGap as decimal numbers, with commas between them. */
 #define BF_ICE_THINNED "bifang.thinned"
 #define BF_ICE_GAP_TEXT_BYTES 96
+/* Beside it on main: the earliest bf_ice_first_change (changed.h) of those ancestors. */
+#define BF_ICE_THINNED_SINCE "bifang.thinned-since"
 
 /* A tag on main's head, in tables that have gaps and no visible branch bifang. Up to 1.9, Java's
  * expiry of a table with a single ref takes snapshots beyond a gap for ones that were rolled back,

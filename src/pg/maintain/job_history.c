@@ -50,15 +50,15 @@ has_short_history(const BifangTable *t)
 static BfIceChanged
 find_changed(const BifangTable *t)
 {
+	const bool has_source = bifang_is_mirror(t->options.relid) || has_subclass(t->options.relid);
 	TimestampTz first, last;
 	bool knows_first;
 
-	if (bf_ice_is_local_copy(t->ice->metadata) || bifang_is_mirror(t->options.relid) ||
-		has_subclass(t->options.relid))
+	if (bf_ice_is_local_copy(t->ice->metadata))
 		return (BfIceChanged){0};
 	knows_first = bifang_unpublished_times(&t->row, &first, &last);
 	return (BfIceChanged){knows_first ? first / 1000 + BIFANG_UNIX_MSECS : 0,
-						  last / 1000 + BIFANG_UNIX_MSECS};
+						  has_source ? 0 : last / 1000 + BIFANG_UNIX_MSECS};
 }
 
 static BifangJobHistory

@@ -13,7 +13,7 @@
 #include "utils/partcache.h"
 
 #include "base/same_text.h"
-#include "iceberg/commit/commit_thin.h"
+#include "iceberg/table/changed.h"
 #include "iceberg/table/history.h"
 #include "pg/catalog/feeds.h"
 #include "pg/catalog/neighbours.h"
@@ -248,7 +248,7 @@ typedef struct State
 	Oid relid;
 	int64 table_id;
 	int64 made_ms;	  /* when main got these rows */
-	int64 lacking_ms; /* the earliest change that they are known to lack; PG_INT64_MAX for none */
+	int64 lacking_ms; /* the earliest change that they lack; PG_INT64_MAX for none, 0 if unknown */
 } State;
 
 /* A table that was never flushed has a state before all others. */
@@ -276,48 +276,53 @@ rows_made_ms(const BfIceMetadata *m, const BfIceSnapshot *s)
 }
 
 static int64
-first_change_ms(const BfIceSnapshot *s)
+first_unpublished_ms(int64 table_id, Snapshot snap)
 {
-	const BfIceChanged changed = bf_ice_changed(s);
-
-	if (bf_ice_summary(s, BF_ICE_CHANGED) == NULL)
-		return PG_INT64_MAX;
-	return changed.first_ms != 0 ? changed.first_ms : changed.last_ms;
-}
-
-static int64
-first_archived_change_ms(const BifangPoint *p, Snapshot snap)
-{
-	BfArena *a = bifang_arena(CurrentMemoryContext, "archived snapshot", BIFANG_ARENA_MAX_METADATA);
-	const BfIceSnapshot *s = head_of(p);
-	const BfIceArchived *next;
-
-	while ((next = bifang_archive_from(p->table_id, s->sequence_number + 1, snap)) != NULL)
-	{
-		BIFANG_CALL(bf_ice_archived_snapshot, a, next, &s);
-		if (first_change_ms(s) != PG_INT64_MAX)
-			return first_change_ms(s);
-	}
-	return PG_INT64_MAX;
-}
-
-/* Later flushes have recorded the time of their first change, and the log has that of the rest. */
-static int64
-lacking_ms(const BifangPoint *p, Snapshot snap)
-{
-	const BfIceSnapshots *snapshots = &p->table->metadata->snapshots;
-	int64 ms = first_archived_change_ms(p, snap);
 	TimestampTz first;
 	TimestampTz last;
 	BifangLakeTable row;
 
-	for (int32 i = 0; i < snapshots->n; i++)
-		if (snapshots->all[i].sequence_number > head_of(p)->sequence_number)
-			ms = Min(ms, first_change_ms(&snapshots->all[i]));
-	if (!bifang_catalog_table_by_id(p->table_id, snap, &row) || !bifang_has_unpublished(&row))
-		return ms;
-	(void) bifang_unpublished_times(&row, &first, &last);
-	return Min(ms, Min(first, last) / 1000 + BIFANG_UNIX_MSECS);
+	if (!bifang_catalog_table_by_id(table_id, snap, &row) || !bifang_has_unpublished(&row))
+		return PG_INT64_MAX;
+	return bifang_unpublished_times(&row, &first, &last) ? first / 1000 + BIFANG_UNIX_MSECS : 0;
+}
+
+/* Returns the first change of the oldest flush after `base` of which the metadata knows. */
+static int64
+first_listed_ms(const BfIceMetadata *m, const BfIceSnapshot *base)
+{
+	const BfIceSnapshot *s = bf_ice_ref(m, BF_ICE_BRANCH_MAIN);
+	int64 ms = PG_INT64_MAX;
+
+	for (int32 i = 0; i < m->snapshots.n && s != NULL && s->sequence_number > base->sequence_number;
+		 i++, s = bf_ice_ancestor(m, s))
+	{
+		if (bf_ice_first_change(s) != PG_INT64_MAX)
+			ms = bf_ice_first_change(s);
+		if (s->parent_id != base->id && bf_ice_first_thinned_change(s) != PG_INT64_MAX)
+			ms = bf_ice_first_thinned_change(s);
+	}
+	return ms;
+}
+
+/* The next flush has recorded the time of its first change. Before that flush, the log has it. */
+static int64
+lacking_ms(const BifangPoint *p, Snapshot snap)
+{
+	BfArena *a = bifang_arena(CurrentMemoryContext, "archived snapshot", BIFANG_ARENA_MAX_METADATA);
+	const BfIceSnapshot *s = head_of(p);
+	const BfIceArchived *next;
+	int64 ms;
+
+	while ((next = bifang_archive_from(p->table_id, s->sequence_number + 1, snap)) != NULL &&
+		   next->parent_id == s->id)
+	{
+		BIFANG_CALL(bf_ice_archived_snapshot, a, next, &s);
+		if (bf_ice_first_change(s) != PG_INT64_MAX)
+			return bf_ice_first_change(s);
+	}
+	ms = first_listed_ms(p->table->metadata, s);
+	return ms != PG_INT64_MAX ? ms : first_unpublished_ms(p->table_id, snap);
 }
 
 /* The lake tables that bifang.as_of_timestamp moves, and the partitions that are read at main. */
@@ -345,6 +350,15 @@ timed_tables(const PlannedStmt *stmt)
 BIFANG_NORETURN static void
 refuse_torn(const State *ahead, const State *behind)
 {
+	if (behind->lacking_ms == 0)
+		ereport(ERROR,
+				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+				 errmsg("tables \"%s\" and \"%s\" may have no common state at that time",
+						get_rel_name(ahead->relid), get_rel_name(behind->relid)),
+				 errdetail("The history of \"%s\" does not tell which changes its snapshot lacks.",
+						   get_rel_name(behind->relid)),
+				 errhint("Read each table or partition in a statement of its own, or through a "
+						 "foreign table with the option as_of_timestamp.")));
 	ereport(ERROR,
 			(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 			 errmsg("tables \"%s\" and \"%s\" have no common state at that time",
@@ -356,31 +370,45 @@ refuse_torn(const State *ahead, const State *behind)
 					 "state, lock the tables IN SHARE MODE and flush them in that transaction.")));
 }
 
+/* Returns the state with the latest rows, among those of other lake tables than `table_id`. */
+static const State *
+newest_but(const List *states, int64 table_id)
+{
+	const State *newest = NULL;
+
+	bifang_foreach (const State, s, states)
+		if (s->table_id != table_id && (newest == NULL || s->made_ms > newest->made_ms))
+			newest = s;
+	return newest;
+}
+
 static void
 check_common_state(const PlannedStmt *stmt, Snapshot snap)
 {
 	const List *tables = timed_tables(stmt);
-	const State *newest = NULL;
+	const State *newest;
 	List *states = NIL;
 
 	if (list_length(tables) < 2)
 		return;
 	bifang_foreach (const BifangOptions, o, tables)
 	{
-		const State *s;
 		BifangPoint p;
 
-		if (!open_moved(o, snap, &p) || p.newest || p.table_id == 0)
-			continue;
-		s = BIFANG_NEW(State, o->relid, p.table_id, rows_made_ms(p.table->metadata, head_of(&p)),
-					   lacking_ms(&p, snap));
-		states = lappend(states, unconstify(State *, s));
-		if (newest == NULL || s->made_ms > newest->made_ms)
-			newest = s;
+		if (open_moved(o, snap, &p) && !p.newest && p.table_id != 0)
+			states = lappend(states, BIFANG_NEW(State, o->relid, p.table_id,
+												rows_made_ms(p.table->metadata, head_of(&p)),
+												lacking_ms(&p, snap)));
 	}
+	newest = newest_but(states, 0);
 	bifang_foreach (const State, s, states)
-		if (s->table_id != newest->table_id && s->lacking_ms < newest->made_ms)
-			refuse_torn(newest, s);
+	{
+		const State *other =
+			s->table_id != newest->table_id ? newest : newest_but(states, s->table_id);
+
+		if (other != NULL && s->lacking_ms < other->made_ms)
+			refuse_torn(other, s);
+	}
 }
 
 void

@@ -9,7 +9,8 @@
  *   - A partition's earlier rows must lie within its present bounds, by which PostgreSQL prunes,
  *     orders and joins partitions.
  *   - Tables are flushed one by one. No table may lack a change that is older than the snapshot of
- *     another table, or the statement could see half of a transaction.
+ *     another table, or the statement could see half of a transaction. A table whose history does
+ *     not tell counts as lacking one.
  */
 #ifndef BIFANG_PG_SCAN_READ_PAST_H
 #define BIFANG_PG_SCAN_READ_PAST_H
