@@ -29,6 +29,7 @@ my $attached = sql('SELECT now()');
 sql('ALTER TABLE p DETACH PARTITION p2');
 
 switch_to($node, 'today');
+like((outcome($node, "SET bifang.as_of_timestamp = '$attached'; TABLE p"))[2], qr/cannot\ read\ an\ earlier\ state/x, 'a parent does not travel before the update');
 my $said = (outcome($node, q{SET TimeZone = 'UTC'; ALTER EXTENSION bifang_fdw UPDATE}))[2];
 is(join(q{ }, $said =~ /WARNING:\ +foreign\ table\ public[.](\w+)\ (?:now\ shows|no\ longer|cannot\ be\ read)/gx), 'zoneless unflushed half future', 'the update names them');
 sql(q{INSERT INTO t VALUES (4); SELECT bifang.flush('t')});

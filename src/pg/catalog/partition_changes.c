@@ -155,13 +155,19 @@ bifang_partitions_note_other_history(Oid relid)
 		record(relid);
 }
 
+static bool
+is_member(Oid relid)
+{
+	return bifang_table_is_ours(relid) && !bifang_is_feed(relid);
+}
+
 void
 bifang_partitions_record_all(void)
 {
 	List *parents = NIL;
 
 	bifang_foreach_oid (relid, bifang_foreign_tables(InvalidOid))
-		if (bifang_table_is_ours(relid) && !bifang_is_feed(relid))
+		if (is_member(relid))
 			parents = list_concat_unique_oid(parents, parents_of(relid));
 	bifang_foreach_oid (parent, parents)
 		record(parent);
@@ -172,5 +178,12 @@ bifang_partitions_changed_at(Oid parent)
 {
 	const BifangWork *change = bifang_catalog_work_of(0, kind_of(parent), NULL);
 
+	/* The update is still to record its own time. */
+	if (has_subclass(parent) && !bifang_release_is_current())
+	{
+		bifang_foreach_oid (child, find_inheritance_children(parent, NoLock))
+			if (is_member(child))
+				return GetCurrentTimestamp();
+	}
 	return change != NULL ? change->started_at : 0;
 }

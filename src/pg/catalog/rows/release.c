@@ -33,6 +33,12 @@ bifang_release_is_served(void)
 	return release == BIFANG_RELEASE_CURRENT || release == BIFANG_RELEASE_CURRENT - 1;
 }
 
+bool
+bifang_release_is_current(void)
+{
+	return bf_release_of_version(version_of_extension()) == BIFANG_RELEASE_CURRENT;
+}
+
 /* The answer is kept until a relation changes, as one does in every update of the extension. */
 void
 bifang_release_check(void)

@@ -1,8 +1,9 @@
 /*
  * pg/catalog/rows/release.h: the versions of the extension that this library serves.
  *
- * It serves its own version, and the one before for a rolling upgrade. No code asks which of the
- * two a database has, so whatever is stored before ALTER EXTENSION UPDATE is the same as after it.
+ * It serves its own version, and the one before for a rolling upgrade. No writer asks which of
+ * the two a database has, so whatever is stored before ALTER EXTENSION UPDATE is the same as after
+ * it.
  */
 #ifndef BIFANG_PG_CATALOG_ROWS_RELEASE_H
 #define BIFANG_PG_CATALOG_ROWS_RELEASE_H
@@ -27,6 +28,8 @@ typedef enum BifangRelease
 
 /* True if the database has the extension, in a version that this library serves. */
 extern bool bifang_release_is_served(void);
+/* True if that is the library's own version. */
+extern bool bifang_release_is_current(void);
 /*
  * Raises an error if the database's extension has a version that this library does not serve. The
  * update's own scripts pass.
