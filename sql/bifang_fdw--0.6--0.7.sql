@@ -274,7 +274,7 @@ FROM (
 	WHERE EXISTS (SELECT FROM pg_catalog.pg_options_to_table(t.ftoptions) WHERE CASE WHEN option_name = 'feeds_parent' THEN option_value::boolean END)
 	UNION ALL
 	SELECT target, topic, CASE WHEN pg_catalog.pg_has_role(c.relowner, 'USAGE') THEN statement ELSE '(hidden)' END,
-		nullif(pg_catalog.regexp_replace(author, '^[0-9]+/[0-9]+/', ''), '')
+		nullif(pg_catalog.regexp_replace(author, '^[0-9.]+/[0-9]+/', ''), '')
 	FROM bifang.feed_statement JOIN pg_catalog.pg_class c ON c.oid = target
 ) f
 JOIN pg_catalog.pg_foreign_table t ON t.ftrelid = f.feed
