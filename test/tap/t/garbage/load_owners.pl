@@ -93,7 +93,7 @@ is($node->safe_psql('restored', 'TABLE moved'), 7, 'and that database leaves the
 # A managed table can come back, and is purged otherwise, so its directory is not free.
 $node->safe_psql('postgres', q{ALTER FOREIGN TABLE t OPTIONS (ADD managed 'true'); DROP FOREIGN TABLE t});
 $node->psql('restored', q{SELECT bifang.flush('t')});
-$node->safe_psql('postgres', qq{SELECT bifang.undrop_table('lake', 'public', 't'); CREATE FOREIGN TABLE t (w int, i int) SERVER lake; $garbage});
+$node->safe_psql('postgres', qq{SELECT bifang.undrop_table('lake', 'public', 't'); CREATE FOREIGN TABLE t (w int, i int) SERVER lake OPTIONS ("table" 't'); $garbage});
 is(join(q{}, ($node->psql('restored', 'SELECT sum(i) FROM t'))[ 1, 2 ]), 5_000_049_999, 'the copy keeps its rows when the original drops the table and brings it back');
 $node->safe_psql('postgres', 'DROP DATABASE restored WITH (FORCE)');
 

@@ -129,7 +129,7 @@ as_heap(18, 'named NOT NULL constraints', q{CREATE TABLE! t (v int CONSTRAINT a 
 	ALTER TABLE t RENAME CONSTRAINT a TO c; ALTER TABLE t DROP CONSTRAINT c; INSERT INTO t VALUES (NULL); SELECT count(*) FROM t});
 gives(18, 'copies of a column that is NOT NULL NOT VALID', q{CREATE TABLE h (v int); INSERT INTO h VALUES (NULL); ALTER TABLE h ADD NOT NULL v NOT VALID;
 	SELECT bifang.copy_table('lake', 't', 'h'); SELECT FROM bifang.create_table('lake', current_schema, 'u', 'h'::regclass);
-	CREATE TABLE! u (v int) ON!; INSERT INTO u TABLE h; SELECT count(*) FROM u}, '1 1');
+	CREATE TABLE! u (v int) ON! OPTIONS ("table" 'u'); INSERT INTO u TABLE h; SELECT count(*) FROM u}, '1 1');
 as_heap(18, 'NOT ENFORCED', q{CREATE TABLE! t (v int CHECK (v > 5) NOT ENFORCED) ON!; INSERT INTO t VALUES (1); ALTER TABLE t ADD CONSTRAINT c CHECK (v > 9) NOT ENFORCED;
 	ALTER TABLE t VALIDATE CONSTRAINT c; ALTER TABLE t ADD CHECK (v > 0); SET constraint_exclusion = on; UPDATE t SET v = 2; SELECT v FROM t WHERE v < 5});
 as_heap(18, 'LIKE', "CREATE TABLE h (id int NOT NULL CHECK (id > 0), v int DEFAULT 3, g int GENERATED ALWAYS AS (id * 2) STORED); CREATE TABLE! t (LIKE h INCLUDING ALL) ON!;
@@ -147,7 +147,7 @@ gives(18, "a virtual column: $_", $_, '0A000 !') for "CREATE TABLE! t $virtual O
 	"CREATE TABLE! t $virtual ON! OPTIONS (partition_by 'g')", "CREATE TABLE p $virtual PARTITION BY LIST (id); $part",
 	"CREATE TABLE h $virtual; CREATE TABLE! t (LIKE h INCLUDING ALL) ON!", 'CREATE TABLE! t (id int) ON!; ALTER TABLE t ADD g int GENERATED ALWAYS AS (id)',
 	'CREATE TABLE p (id int); CREATE TABLE! t () INHERITS (p) ON!; ALTER TABLE p ADD g int GENERATED ALWAYS AS (id)',
-	"CREATE TABLE! u (id int, g int) ON!; SET check_function_bodies = off; SET row_security = off; SELECT current_schema AS s \\gset
+	"CREATE TABLE! u (id int, g int) ON!; DROP TABLE! u; SET check_function_bodies = off; SET row_security = off; SELECT current_schema AS s \\gset
 	SET search_path = ''; CREATE TABLE! :s.t $virtual ON! OPTIONS (namespace :'s', \"table\" 'u'); RESET search_path; INSERT INTO :s.t VALUES (1)";
 gives(18, 'copies of a virtual column', "CREATE TABLE h $virtual; INSERT INTO h VALUES (1); SELECT bifang.copy_table('lake', 't', 'h'); TABLE t;
 	SELECT bifang.export_parquet('TABLE h', '$dir/copy.parquet'); SELECT * FROM bifang.read_parquet('$dir/copy.parquet') r (id int, g int)", '1 1|2 1 1|2');
