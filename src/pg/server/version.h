@@ -573,6 +573,7 @@ typedef Instrumentation BifangInstrumentation;
  * partition key, so any UPDATE of a parent may move rows. */
 #if PG_VERSION_NUM >= 190000
 #define bifang_plan_writes(stmt) ((stmt)->resultRelationRelids != NULL)
+#define bifang_plan_has_target(stmt, index) bms_is_member(index, (stmt)->resultRelationRelids)
 #define bifang_plan_first_target(stmt) bms_next_member((stmt)->resultRelationRelids, -1)
 #define bifang_plan_forget_targets(stmt) \
 	((stmt)->resultRelationRelids = (stmt)->rowMarkRelids = NULL, (stmt)->rowMarks = NIL)
@@ -580,6 +581,7 @@ typedef Instrumentation BifangInstrumentation;
 	((modify)->operation == CMD_UPDATE && (modify)->rootRelation != 0)
 #else
 #define bifang_plan_writes(stmt) ((stmt)->resultRelations != NIL)
+#define bifang_plan_has_target(stmt, index) list_member_int((stmt)->resultRelations, index)
 #define bifang_plan_first_target(stmt) linitial_int((stmt)->resultRelations)
 #define bifang_plan_forget_targets(stmt) ((stmt)->resultRelations = (stmt)->rowMarks = NIL)
 #define bifang_may_move_rows(modify) ((modify)->partColsUpdated)

@@ -134,13 +134,13 @@ note_newest(void *arg, const BifangLakeTable *row)
 static void
 check_new(Oid relid, int64 newest_before)
 {
+	const bool is_ours = bifang_table_is_ours(relid);
 	BifangOptions o;
 	BifangLakeTable row;
 
-	if (bifang_table_is_ours(relid))
+	if (is_ours)
 		bifang_options_get(relid, &o);
-	if (!bifang_table_is_ours(relid) || !bifang_options_show_present(&o) ||
-		!bifang_lookup_now(&o, &row))
+	if (!is_ours || !bifang_options_show_present(&o) || !bifang_lookup_now(&o, &row))
 		ereport(ERROR, (errcode(ERRCODE_WRONG_OBJECT_TYPE),
 						errmsg("foreign table \"%s\" would not be a writable lake table",
 							   get_rel_name(relid)),

@@ -26,6 +26,7 @@
 #include "pg/server/lists.h"
 #include "pg/server/spi.h"
 #include "pg/server/sql.h"
+#include "pg/server/version.h"
 #include "pg/table/unpublished.h"
 
 /* Returns the options of a lake table, or NULL for any other relation. */
@@ -187,16 +188,6 @@ check_bounds(Oid parent, Oid member, Snapshot snap)
 									   get_rel_name(member)));
 }
 
-/* The target of an INSERT is not read. */
-static bool
-is_written(const PlannedStmt *stmt, const RangeTblEntry *rte)
-{
-	for (int i = 0; i < list_length(stmt->resultRelations); i++)
-		if (rt_fetch(list_nth_int(stmt->resultRelations, i), stmt->rtable) == rte)
-			return !rte->inh;
-	return false;
-}
-
 /* The planner clears `inh` of a parent that has lost its last child, as if it were read with ONLY.
  */
 static bool
@@ -223,10 +214,13 @@ check_parents(const PlannedStmt *stmt, Snapshot snap)
 {
 	List *checked = NIL;
 
-	bifang_foreach (const RangeTblEntry, rte, stmt->rtable)
+	for (int index = 1; index <= list_length(stmt->rtable); index++)
 	{
+		const RangeTblEntry *rte = rt_fetch(index, stmt->rtable);
+
+		/* The target of an INSERT is not read. */
 		if (rte->rtekind != RTE_RELATION || list_member_oid(checked, rte->relid) ||
-			is_written(stmt, rte))
+			(!rte->inh && bifang_plan_has_target(stmt, index)))
 			continue;
 		if (is_parent(rte))
 		{
