@@ -84,14 +84,14 @@ owner_of_schema(Oid schema)
 /* Tenants grant each other USAGE to share tables. In an administrator's schema, it lets an engine
  * create tables without foreign tables. */
 static bool
-may_name_in(Oid schema, Oid role)
+may_name_in(Oid schema)
 {
 	const Oid owner = owner_of_schema(schema);
 	const bool is_common = superuser_arg(owner) || has_privs_of_role(owner, ROLE_PG_DATABASE_OWNER);
 
-	return DatumGetBool(DirectFunctionCall3(
-		has_schema_privilege_id_id, ObjectIdGetDatum(role), ObjectIdGetDatum(schema),
-		CStringGetTextDatum(is_common ? "USAGE, CREATE" : "CREATE")));
+	return DatumGetBool(
+		DirectFunctionCall2(has_schema_privilege_id, ObjectIdGetDatum(schema),
+							CStringGetTextDatum(is_common ? "USAGE, CREATE" : "CREATE")));
 }
 
 const char *
@@ -106,7 +106,7 @@ bifang_name_obstacle(const BifangOptions *o, BifangName name)
 		(OidIsValid(schema) && has_privs_of_role(GetUserId(), owner_of_schema(schema))) ||
 		has_privs_of_role(GetUserId(), GetForeignServer(serverid)->owner))
 		return NULL;
-	if (OidIsValid(schema) && !may_name_in(schema, GetUserId()))
+	if (OidIsValid(schema) && !may_name_in(schema))
 		return psprintf("It needs CREATE on schema %s.", name.ns);
 	waiting = waiting_table(&(BifangLakeTable){.catalog = c.name, .ns = name.ns, .name = name.name},
 							schema);
@@ -114,16 +114,6 @@ bifang_name_obstacle(const BifangOptions *o, BifangName name)
 			   ? psprintf("It must own foreign table %s, which stands for that name.",
 						  bifang_qualified_name(waiting))
 			   : NULL;
-}
-
-bool
-bifang_is_stray_name(const BifangOptions *o)
-{
-	const Oid schema = schema_of(o->ns);
-
-	return o->read_only && !o->managed && !bifang_options_outside(o) && OidIsValid(schema) &&
-		   schema != get_rel_namespace(o->relid) &&
-		   !may_name_in(schema, bifang_relation_owner(o->relid));
 }
 
 void

@@ -20,8 +20,6 @@
 extern const char *bifang_name_obstacle(const BifangOptions *o, BifangName name);
 /* Raises 42501 if there is such a reason. */
 extern void bifang_check_name_claims(const BifangOptions *o, BifangName name);
-/* True for a second name whose owner could not have created a lake table in its namespace. */
-extern bool bifang_is_stray_name(const BifangOptions *o);
 /* True if a foreign table that waits for a lake table is not a second name. */
 extern bool bifang_would_write(Oid relid);
 

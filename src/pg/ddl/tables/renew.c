@@ -26,7 +26,6 @@
 #include "pg/ddl/options/alter.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/ddl/tables/bind.h"
-#include "pg/ddl/tables/claims.h"
 #include "pg/ddl/tables/create.h"
 #include "pg/ddl/tables/drop.h"
 #include "pg/ddl/tables/lifecycle.h"
@@ -391,10 +390,8 @@ renew_table(const BifangRestoring *r, bool for_rows, bool is_companion)
 	o.relid = r->relid;
 	if (!for_rows && bifang_dropped_hint(&o, row.catalog) != NULL)
 		return;
-	/* The dump has no rows for a table that could not read, and that must replace or create
-	 * nothing. */
-	if (exists ? !bifang_options_outside(&o) && !bifang_may_have_read(&row, r->relid)
-			   : bifang_is_stray_name(&o))
+	/* The dump has no rows for a table that could not read, and that must replace nothing. */
+	if (exists && !bifang_options_outside(&o) && !bifang_may_have_read(&row, r->relid))
 		return;
 	tables = namesakes(r, &row, &choice);
 	if (!is_companion)

@@ -50,18 +50,20 @@ is(as_role(ann => qq{CREATE TABLE u (id int) PARTITION BY LIST (id); CREATE TABL
 	SELECT FROM pg_sleep(0.01); CREATE TABLE u2n USING bifang AS TABLE u2; SELECT FROM bifang.flush('u2n'); $swap
 	SET bifang.as_of_timestamp = :'earlier'; TABLE u}), '55000', 'a parent has no state from before the swap of a partition');
 
-# A superuser's restore gives no role a table that it could not have had.
+# A superuser's restore gives each table to the role that had it.
 sub restored
 {
 	my ($database, $options, $sql) = @_;
 
 	$node->safe_psql('postgres', "CREATE DATABASE $database");
-	$node->safe_psql($database, 'CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw; GRANT USAGE ON FOREIGN SERVER lake TO ann') if $options;
+	$node->safe_psql($database, 'CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw; GRANT USAGE ON FOREIGN SERVER lake TO ann');
+	$node->safe_psql($database, 'CREATE SCHEMA a AUTHORIZATION ann; CREATE SCHEMA away AUTHORIZATION eve') if $sql;
 	my $messages = (run_command([ 'sh', '-c', "pg_dump --include-foreign-data=lake $options '${\ $node->connstr('postgres') }' | psql -qX '${\ $node->connstr($database) }'" ]))[1];
 	return $sql ? $node->safe_psql($database, $sql) : $messages;
 }
-as_role(eve => q{CREATE TABLE x (id int) USING bifang; CREATE FOREIGN TABLE w () SERVER lake OPTIONS ("table" 'x'); ALTER FOREIGN TABLE w OPTIONS (SET namespace 'a', SET "table" 'pay')});
-is(restored('whole', q{}, q{SELECT count(*) FROM bifang.iceberg_tables WHERE table_name = 'pay'}), 0, "a stranger's second name gets no lake table in her schema");
+$node->safe_psql('postgres', q{CREATE SCHEMA away AUTHORIZATION eve; CREATE FOREIGN TABLE away.moved (id int) SERVER lake; INSERT INTO away.moved VALUES (1), (2);
+	SELECT bifang.flush('away.moved'); ALTER TABLE away.moved SET SCHEMA a; ALTER TABLE a.moved OWNER TO ann; ALTER FOREIGN TABLE a.moved OPTIONS (ADD read_only 'true')});
+is(restored('one', '-t a.moved', 'SELECT sum(id) FROM a.moved'), 3, "a read-only table in another role's namespace gets its rows");
 as_role(ann => 'CREATE FOREIGN TABLE a.ren (id int) SERVER lake; INSERT INTO a.ren VALUES (1); ALTER TABLE a.ren RENAME TO ren2');
 as_role(postgres => q{CREATE FOREIGN TABLE a.ren () SERVER lake OPTIONS ("table" 'ren')});
 like(restored('part', '-n a'), qr/cannot\ tell\ which\ foreign\ table\ writes\ lake\ table\ a[.]ren/x, "a superuser's read-only namesake does not take her table");
