@@ -208,8 +208,9 @@ decode_key_values(BfParquetFile *f, BfCursor *c, BfError *err)
 	return BF_OK;
 }
 
-/* ColumnOrder is a union of empty structs; member 1 is TYPE_ORDER. A list that does not match the
- * leaves says nothing. */
+/* ColumnOrder is a union of empty structs; member 1 is TYPE_ORDER. Member 2, IEEE_754_TOTAL_ORDER,
+ * differs from the order of floats only in NaN, which is never used as a bound, and in the sign of
+ * zero, which no comparison sees. A list that does not match the leaves says nothing. */
 static BfStatus
 decode_orders(BfParquetFile *f, BfiThriftList list, BfError *err)
 {
@@ -218,6 +219,10 @@ decode_orders(BfParquetFile *f, BfiThriftList list, BfError *err)
 	BF_NEW(f->arena, f->orders, list.n, err);
 	for (uint32_t i = 0; i < list.n; i++)
 	{
+		const BfKind kind = f->tree.leaves[i].type.kind;
+		const bool is_float =
+			kind == BF_KIND_FLOAT16 || kind == BF_KIND_FLOAT32 || kind == BF_KIND_FLOAT64;
+
 		f->orders[i] = BFI_ORDER_OTHER;
 		for (int16_t id = 0;;)
 		{
@@ -226,7 +231,7 @@ decode_orders(BfParquetFile *f, BfiThriftList list, BfError *err)
 			BF_TRY(bfi_thrift_field(&list.c, &id, &type, err));
 			if (type == BFI_T_STOP)
 				break;
-			if (id == 1)
+			if (id == 1 || (id == 2 && is_float))
 				f->orders[i] = BFI_ORDER_TYPE;
 			BF_TRY(bfi_thrift_skip(&list.c, type, 2, err));
 		}

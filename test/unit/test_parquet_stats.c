@@ -70,6 +70,37 @@ TEST(parquet_stats_without_order)
 	}
 }
 
+/* The total order of IEEE 754 is for floats alone. */
+TEST(parquet_stats_in_total_order)
+{
+	static const MadeStatistics statistics = {
+		.min_value = BYTES("\0\0\0\x80"), .max_value = BYTES("\0\0\x80\x3f"), .null_count = 0};
+	static const uint8_t values[ROWS * 4];
+	const BfView four = {values, ROWS * 4};
+	const MadeColumn columns[] = {
+		{.name = "float", .values = four, .physical = MADE_FLOAT, .statistics = &statistics},
+		{.name = "number", .values = four, .physical = MADE_INT32, .statistics = &statistics}};
+	const MadeFile file = {.columns = columns,
+						   .n_columns = 2,
+						   .n_rows = ROWS,
+						   .typed_order = true,
+						   .total_order = true};
+	BfArena *a = test_arena();
+	BfColumnStats s;
+	BfBuffer *bytes;
+	BfSource *source;
+	BfParquetFile *f;
+
+	REQUIRE_OK(bf_buffer_new(a, (size_t) 1 << 20, &bytes, &test_err));
+	REQUIRE_OK(made_parquet(bytes, &file, &test_err));
+	REQUIRE_OK(bf_source_memory(a, bytes->data, bytes->len, "made", &source, &test_err));
+	REQUIRE_OK(bf_parquet_open(a, source, NULL, &f, &test_err));
+	EXPECT(bf_parquet_row_group_stats(f, 0, 0, &s));
+	EXPECT(s.has_min && s.has_max && s.min.v.f32 == 0 && s.max.v.f32 == 1 && s.may_have_nan);
+	EXPECT(bf_parquet_row_group_stats(f, 0, 1, &s));
+	EXPECT(!s.has_min && !s.has_max);
+}
+
 /* Pages of a chunk: their type, encoding, and how many there are. */
 typedef struct PageCount
 {

@@ -343,7 +343,7 @@ footer(Thrift *t, const MadeFile *f, const Parts *parts)
 		for (int32_t i = 0; i < f->n_columns; i++)
 		{
 			begin(t);
-			empty(t, 1);
+			empty(t, f->total_order ? 2 : 1);
 			end(t);
 		}
 	}
