@@ -8,6 +8,7 @@
 #
 # Modes: down, oauth, brief (tokens of a second), revoke (the next token in use is refused), etag, 400 (for conflicts),
 # 200 (for 204), snapshots (a commit may add several), sigv4, server-planning, and read-only (endpoints say so).
+# With row-filter, column-mask or unrestricted, a load has read-restrictions.
 # A new table's field ids are chosen depth-first or backwards. With logs, metadata has a metadata-log. With table-token, a
 # commit needs the token of the table's config. With pairs, a page of a list has two tables. With role, only
 # the keys of the scripted store's role may sign. With no-role those keys are refused, and with narrow-role they get only
@@ -27,6 +28,11 @@ my $json = JSON::PP->new->utf8->canonical;
 my %prefixes = ('arn:aws:s3tables:r:1:bucket/b' => 'arn%3Aaws%3As3tables%3Ar%3A1%3Abucket%2Fb', glue => 'catalogs/1/b', nessie => 'main%7Cw');
 my (%namespaces, %tables, %replica, %lags, @delayed, @hanging, %tokens);
 my $count = 0;
+
+my %restrictions = (
+	'row-filter' => { 'required-row-filter' => { type => 'eq', left => { type => 'reference', id => 1 }, right => 2 } },
+	'column-mask' => { 'required-column-projections' => [ { 'field-id' => 1, action => 'show-last-4' } ] },
+	unrestricted => { 'required-column-projections' => [], 'required-row-filter' => undef });
 
 # `extra` gets the peer, the request and the table, and returns more members for an answer that loads it. Without a table,
 # it answers a request to sign. The peer's file "configuration" replaces members of the catalog's configuration.
@@ -318,6 +324,7 @@ sub on_table
 	my $etag = '"' . ($table->{'metadata-location'} =~ s/.*\///r) . '"';
 	return [304] if $self->has('etag') && !$rest && ($r->{headers}{'if-none-match'} // '') eq $etag;
 	return [ 200, { $rest ? () : $self->as_loaded($table), $self->has('server-planning') ? (config => { 'scan-planning-mode' => 'server' }) : (),
+		(map { ('read-restrictions' => $restrictions{$_}) } grep { $self->has($_) } keys %restrictions),
 		$self->{extra} ? $self->{extra}->($self, $r, $table) : () }, $self->has('etag') ? "ETag: $etag\r\n" : '' ];
 }
 

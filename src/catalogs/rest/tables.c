@@ -133,6 +133,21 @@ take_table(const BfiRestCall *call, json_t *body, BfRestTable *out)
 						 .token = token != NULL && bf_http_is_token(token) ? token : NULL};
 }
 
+/* Has an answer's `read-restrictions` any demand, also one that is newer than this code? */
+static bool
+is_restricted(json_t *restrictions)
+{
+	const char *key;
+	json_t *demand;
+
+	json_object_foreach(restrictions, key, demand)
+	{
+		if (!json_is_null(demand) && !(json_is_array(demand) && json_array_size(demand) == 0))
+			return true;
+	}
+	return restrictions != NULL && !json_is_null(restrictions) && !json_is_object(restrictions);
+}
+
 BfStatus
 bf_rest_load(BfRest *r, BfArena *a, BfCatalogName name, const char *etag, BfRestTable *out,
 			 BfError *err)
@@ -156,7 +171,13 @@ bf_rest_load(BfRest *r, BfArena *a, BfCatalogName name, const char *etag, BfRest
 	if (planning != NULL && strcmp(planning, "server") == 0)
 		BF_FAIL(err, BF_ERR_UNSUPPORTED,
 				"the catalog demands scan planning on the server, which is not supported");
-	return BF_OK;
+	if (!is_restricted(json_object_get(body, "read-restrictions")))
+		return BF_OK;
+	bf_error(err, BF_ERR_UNSUPPORTED,
+			 "the catalog demands a row filter or column masks, which are not supported");
+	err->hint = "Log in to the catalog as a principal that may read the whole table, and restrict "
+				"PostgreSQL's roles with a view.";
+	return err->code;
 }
 
 /* ---- changing ---- */
