@@ -36,7 +36,8 @@ typedef struct Files
 {
 	int32_t n;
 	const char *paths[1 + BF_REGISTRY_REFERENCES_MAX];
-	BfView sources[1 + BF_REGISTRY_REFERENCES_MAX]; /* of those that were asked for */
+	BfView subjects[1 + BF_REGISTRY_REFERENCES_MAX]; /* as asked for, or only their contexts */
+	BfView sources[1 + BF_REGISTRY_REFERENCES_MAX];	 /* of those that were asked for */
 } Files;
 
 BfStatus
@@ -67,8 +68,21 @@ member_is(const BfJsonNode *object, const char *name, const char *json)
 	return n != NULL && n->text.len == strlen(json) && memcmp(n->text.ptr, json, n->text.len) == 0;
 }
 
+/* The ":.context:" that a subject begins with; empty if it has none. */
+static BfView
+context_of(BfView subject)
+{
+	const uint8_t *end = subject.len > 2 && memcmp(subject.ptr, ":.", 2) == 0
+							 ? memchr(subject.ptr + 2, ':', subject.len - 2)
+							 : NULL;
+
+	return (BfView){subject.ptr, end != NULL ? (uint32_t) (end + 1 - subject.ptr) : 0};
+}
+
+/* A reference without a context has `context`, that of the schema which refers. */
 static BfStatus
-add_reference(BfRegistry *r, const BfJsonNode *reference, Files *files, BfError *err)
+add_reference(BfRegistry *r, const BfJsonNode *reference, BfView context, Files *files,
+			  BfError *err)
 {
 	bool object = reference->kind == BF_JSON_OBJECT;
 	const BfJsonNode *subject = object ? bfi_json_member(reference, "subject") : NULL;
@@ -87,6 +101,8 @@ add_reference(BfRegistry *r, const BfJsonNode *reference, Files *files, BfError 
 			"a reference has no subject");
 	url->len = 0;
 	BF_TRY(bf_buffer_printf(url, err, "subjects/"));
+	if (context_of(name).len == 0)
+		BF_TRY(bf_http_encode(url, context, "", err));
 	BF_TRY(bf_http_encode(url, name, "", err));
 	BF_TRY(bf_buffer_printf(url, err, "/versions/%.*s?%sdeleted=true", (int) version->text.len,
 							(const char *) version->text.ptr,
@@ -99,13 +115,16 @@ add_reference(BfRegistry *r, const BfJsonNode *reference, Files *files, BfError 
 		BF_FAIL(err, BF_ERR_LIMIT, "a schema refers to more than %d others",
 				BF_REGISTRY_REFERENCES_MAX);
 	BF_TRY_PTR(r->arena, files->paths[files->n], bf_arena_strdup(r->arena, text), err);
-	files->n++;
+	files->subjects[files->n++] = context_of(name).len == 0 ? context : name;
 	return BF_OK;
 }
 
+/* The registry may find an id in another context than it was asked for, and then says so. */
 static BfStatus
-read_answer(BfRegistry *r, const BfJsonNode *root, Files *files, BfView *source, BfError *err)
+read_answer(BfRegistry *r, const BfJsonNode *root, Files *files, int32_t file, BfError *err)
 {
+	const BfJsonNode *subject = bfi_json_member(root, "subject");
+	BfView *source = &files->sources[file];
 	const BfJsonNode *schema = bfi_json_member(root, "schema");
 	const BfJsonNode *references = bfi_json_member(root, "references");
 	BfValueFormat format = r->encoding->format;
@@ -123,9 +142,11 @@ read_answer(BfRegistry *r, const BfJsonNode *root, Files *files, BfView *source,
 				avro   ? "Avro"
 				: json ? "JSON"
 					   : "Protocol Buffers");
+	if (subject != NULL && subject->kind == BF_JSON_STRING)
+		BF_TRY(bfi_json_string(r->arena, subject, &files->subjects[file], err));
 	for (int32_t i = 1; !json && references != NULL && i < references->n_nodes;
 		 i += references[i].n_nodes)
-		BF_TRY(add_reference(r, &references[i], files, err));
+		BF_TRY(add_reference(r, &references[i], context_of(files->subjects[file]), files, err));
 	BF_TRY(bfi_json_string(r->arena, schema, source, err));
 	return avro || json ? BF_OK : bfi_descriptors(r->arena, *source, source, err);
 }
@@ -254,12 +275,14 @@ assemble(BfRegistry *r, const BfJsonNode *root, const char **path, const BfValue
 {
 	Files files = {.n = 1, .paths = {*path}};
 
-	BF_TRY(read_answer(r, root, &files, &files.sources[0], err));
+	if (r->subject != NULL)
+		files.subjects[0] = (BfView){(const uint8_t *) r->subject, (uint32_t) strlen(r->subject)};
+	BF_TRY(read_answer(r, root, &files, 0, err));
 	for (int32_t i = 1; i < files.n; i++)
 	{
 		*path = files.paths[i];
 		BF_TRY(look_up(r, files.paths[i], NULL, &root, err));
-		BF_TRY(read_answer(r, root, &files, &files.sources[i], err));
+		BF_TRY(read_answer(r, root, &files, i, err));
 	}
 	*path = files.paths[0];
 	if (r->encoding->format == BF_VALUES_PROTOBUF)

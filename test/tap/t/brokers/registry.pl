@@ -48,6 +48,7 @@ my $json_schema = '{"type": "object", "allOf": [{"$ref": "#/definitions/base"}],
 	"loop": {"$ref": "#/definitions/loop"}}, "properties": {"price": {"type": ["number", "null"]}, "any": {"$ref": "#/definitions/loop"},
 	"tags": {"type": "array", "items": {"type": "string"}}, "timestamp": {"oneOf": [{"type": "null"}, {"type": "string", "format": "date-time"}]},
 	"at": {"type": "integer", "title": "io.debezium.time.MicroTimestamp"}}}' =~ s/\s+/ /gr =~ s/"/\\"/gr;
+sub named { my ($type, $more) = @_; return '{"schema": "' . $type =~ s/"/\\"/gr . '"' . ($more // '') . '}'; }
 my %protos = (
 	'json/subjects/j-value/versions/latest' => qq({"id": 6, "schemaType": "JSON", "schema": "$json_schema"}),
 	'json/subjects/a-value/versions/latest' => schema($id, ', "id": 1'),
@@ -55,6 +56,12 @@ my %protos = (
 	'evolved/schemas/ids/1' => schema($id),
 	'evolved/subjects/a-value/versions/latest' => schema(qq($id, {"name": "s", "type": "t.M", "default": "glad"}), qq($uses, "id": 5)),
 	'evolved/subjects/m/versions/1?deleted=true' => '{"schema": "' . '{"type": "enum", "name": "t.M", "symbols": ["sad", "glad"]}' =~ s/"/\\"/gr . '"}',
+	# The registry finds the id in context .eu. Its type refers to another, and the default context has namesakes of both.
+	'linked/schemas/ids/2' => schema('{"name": "s", "type": "t.Outer"}, ' . $id, ', "subject": ":.eu:a-value", "references": [{"subject": "outer", "version": 1}]'),
+	(map { ("linked/subjects/${_}outer/versions/1?deleted=true" => named('{"type": "record", "name": "t.Outer", "fields": [{"name": "m", "type": "t.M"}]}',
+		', "references": [{"subject": "m", "version": 1}]')) } '', '%3A.eu%3A'),
+	'linked/subjects/%3A.eu%3Am/versions/1?deleted=true' => named('{"type": "record", "name": "t.M", "fields": [{"name": "eu", "type": "string"}]}'),
+	'linked/subjects/m/versions/1?deleted=true' => named('{"type": "record", "name": "t.M", "fields": [{"name": "other", "type": "string"}]}'),
 	(map { ("$_/schemas/ids/1?format=serialized" => proto('M', 'n', field(6, 'N'), $_ eq 'dots' ? '..' : 'a/n.proto')) } qw(proto torn dots)),
 	"proto/$imported" => proto('N', 'id', "\x28\x03", 'a/n.proto'),
 	'text/schemas/ids/1?format=serialized' => '{"schemaType": "PROTOBUF", "schema": "message M {}"}');
@@ -152,6 +159,7 @@ is(with("SET schema_registry '$_->[0]'", $count), 4, $_->[1])
 	[ "http://127.0.0.1:1, $url/broken,$url/good", 'the next address of a list is tried' ];
 is(with("SET schema_registry '$url/context'", "ALTER FOREIGN TABLE a OPTIONS (ADD value_subject '$_->[0]'); $count"), $_->[1], "option value_subject: $_->[0]")
 	for [ ':.c:x', 4 ], [ 'y', 0 ];
+is(with("SET schema_registry '$url/linked'", 'SELECT DISTINCT s::jsonb FROM a WHERE id = 2'), '{"m": {"eu": "x"}}', 'a reference is in the context of the schema that has it');
 is(with("SET schema_registry '$url/bytes'", q{CREATE FOREIGN TABLE raw (value text) SERVER k OPTIONS (topic 'a', value 'avro', value_framing 'confluent');
 	SELECT decode(value, 'base64') FROM raw LIMIT 2}), "\\x02\n\\x027804", 'values of the schema "bytes" have no length');
 is(sql('BEGIN;' . mapped(q{SET registry_password 'wrong', ADD registry_token 't0ken'}) . "; $count; ROLLBACK"), 4, 'a bearer token');
