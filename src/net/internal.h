@@ -119,6 +119,10 @@ extern int64_t bfi_kafka_deadline(const BfKafkaClient *c);
  * `code` is why the last attempt failed. */
 extern BfStatus bfi_kafka_go_on(BfKafkaClient *c, int wait_ms, int64_t deadline,
 								rd_kafka_resp_err_t code, BfError *err) BF_MUST_CHECK;
+/* Waits for the event that answers a request, which the caller destroys. *answer = NULL: the
+ * timeout is over. A client with an unanswered request is broken. */
+extern BfStatus bfi_kafka_await(BfKafkaClient *c, rd_kafka_queue_t *queue,
+								rd_kafka_event_t **answer, BfError *err) BF_MUST_CHECK;
 /* The error for a code that no further attempt would change; BF_OK for others. */
 extern BfStatus
 bfi_kafka_refused(BfKafkaClient *c, rd_kafka_resp_err_t code, BfError *err) BF_MUST_CHECK;
@@ -137,7 +141,7 @@ extern BfStatus bfi_kafka_renew_token(BfKafkaClient *c, BfError *err) BF_MUST_CH
 extern BfStatus
 bfi_kafka_replace_refused_token(BfKafkaClient *c, bool *may_pass, BfError *err) BF_MUST_CHECK;
 
-/* kafka_config.c. *answer = NULL: the brokers do not tell it soon. Else the caller destroys it. */
+/* kafka_config.c. As bfi_kafka_await; if the brokers do not tell it soon, the answer is empty. */
 extern BfStatus bfi_kafka_ask_config(BfKafkaClient *c, const char *topic, rd_kafka_event_t **answer,
 									 BfError *err) BF_MUST_CHECK;
 /* NULL: the answer lacks it. */

@@ -52,6 +52,12 @@ static const Property of_fetchers[] = {
 	{"consume.callback.max.messages", TEXT(BF_BATCH_ROWS)},
 };
 
+static const Property of_reporters[] = {
+	{"enable.auto.commit", "false"},
+	/* How long a commit waits for a coordinator, and so delays the end of a closed client. */
+	{"session.timeout.ms", "6000"},
+};
+
 static const Property of_producers[] = {
 	/* Where Java's producer would put a key. */
 	{"partitioner", "murmur2_random"},
@@ -79,6 +85,7 @@ static const struct
 	{"ssl.key.password", offsetof(BfKafkaSettings, key_password)},
 	{"client.id", offsetof(BfKafkaSettings, client_id)},
 	{"client.rack", offsetof(BfKafkaSettings, rack)},
+	{"group.id", offsetof(BfKafkaSettings, group)},
 	{"compression.codec", offsetof(BfKafkaSettings, compression)},
 	{NULL, offsetof(BfKafkaSettings, token_ca_file)},
 	{NULL, offsetof(BfKafkaSettings, extensions)},
@@ -232,6 +239,19 @@ bfi_kafka_go_on(BfKafkaClient *c, int wait_ms, int64_t deadline, rd_kafka_resp_e
 }
 
 BfStatus
+bfi_kafka_await(BfKafkaClient *c, rd_kafka_queue_t *queue, rd_kafka_event_t **answer, BfError *err)
+{
+	const int64_t deadline = bfi_kafka_deadline(c);
+	BfStatus status = BF_OK;
+
+	while ((*answer = c->rd->queue_poll(queue, BFI_KAFKA_WAIT_MS)) == NULL &&
+		   (status = bf_check_cancel(c->net->host, err)) == BF_OK && now_ms(c) < deadline)
+		continue;
+	c->broken |= *answer == NULL;
+	return status;
+}
+
+BfStatus
 bfi_kafka_refused(BfKafkaClient *c, rd_kafka_resp_err_t code, BfError *err)
 {
 	switch (code)
@@ -326,6 +346,8 @@ configure(BfKafkaClient *c, rd_kafka_conf_t *conf, BfError *err)
 	BF_TRY(set_all(c, conf, &cache, 1, err));
 	if (c->settings.produces)
 		return configure_producer(c, conf, err);
+	if (c->settings.group != NULL)
+		return set_all(c, conf, of_reporters, COUNT(of_reporters), err);
 	c->sleeps = !set_if_known(c, conf, "fetch.queue.backoff.ms", "5");
 	BF_TRY(set_all(c, conf, &isolation, 1, err));
 	return set_all(c, conf, of_fetchers, COUNT(of_fetchers), err);

@@ -1,8 +1,8 @@
 /*
  * net/kafka_client.h: connections to the brokers of a Kafka cluster, and questions to them.
  *
- * A client either fetches (kafka_fetch.h) or produces (kafka_produce.h). It joins no consumer
- * group and creates no topic. Its threads are librdkafka's, which blocks all
+ * A client fetches (kafka_fetch.h), produces (kafka_produce.h) or reports (kafka_group.h). It joins
+ * no consumer group and creates no topic. Its threads are librdkafka's, which blocks all
  * signals in them; they call nothing of ours.
  *
  * What may pass, a broker that restarts or a leader that moves, is waited for, but no longer than
@@ -28,6 +28,7 @@ typedef struct BfKafkaSettings
 	const char *key_password;
 	const char *client_id;
 	const char *rack;
+	const char *group;		 /* of a client that only reports offsets */
 	const char *compression; /* of a producer */
 	/* Of OAUTHBEARER. */
 	BfLogin login;

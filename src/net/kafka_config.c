@@ -3,8 +3,10 @@
  */
 #include "net/internal.h"
 
+#include "base/minmax.h"
+
 /* Whoever does not answer at once is taken not to tell. */
-#define CONFIG_WAITS 40
+#define CONFIG_MS 2000
 
 const char *
 bfi_kafka_config_value(const BfiRdkafka *rd, rd_kafka_event_t *answer, const char *name)
@@ -26,23 +28,23 @@ bfi_kafka_config_value(const BfiRdkafka *rd, rd_kafka_event_t *answer, const cha
 	return NULL;
 }
 
+/* The library itself ends a request that takes too long, and answers with an error. So the client
+ * is left without an open request, and stays usable. */
 BfStatus
 bfi_kafka_ask_config(BfKafkaClient *c, const char *topic, rd_kafka_event_t **answer, BfError *err)
 {
 	rd_kafka_ConfigResource_t *what = c->rd->ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, topic);
+	rd_kafka_AdminOptions_t *options = c->rd->AdminOptions_new(c->handle, RD_KAFKA_ADMIN_OP_ANY);
 	rd_kafka_queue_t *queue = c->rd->queue_new(c->handle);
-	BfStatus status = BF_OK;
+	BfStatus status;
 
-	BF_ASSERT(what != NULL && queue != NULL);
-	*answer = NULL;
-	c->rd->DescribeConfigs(c->handle, &what, 1, NULL, queue);
-	for (int i = 0; i < CONFIG_WAITS && *answer == NULL && status == BF_OK; i++)
-	{
-		*answer = c->rd->queue_poll(queue, BFI_KAFKA_WAIT_MS);
-		if (*answer == NULL)
-			status = bf_check_cancel(c->net->host, err);
-	}
+	BF_ASSERT(what != NULL && options != NULL && queue != NULL);
+	c->rd->AdminOptions_set_request_timeout(
+		options, (int) BF_MIN(CONFIG_MS, c->settings.timeout_s * INT64_C(500)), NULL, 0);
+	c->rd->DescribeConfigs(c->handle, &what, 1, options, queue);
+	status = bfi_kafka_await(c, queue, answer, err);
 	c->rd->queue_destroy(queue);
+	c->rd->AdminOptions_destroy(options);
 	c->rd->ConfigResource_destroy(what);
 	return status;
 }

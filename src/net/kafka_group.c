@@ -1,5 +1,9 @@
 /*
  * net/kafka_group.c: see kafka_group.h.
+ *
+ * A report is a consumer's plain commit. The admin call AlterConsumerGroupOffsets would need no
+ * client of its own, but librdkafka frees such a request too early if it times out or cannot be
+ * sent, and then aborts the process (confluentinc/librdkafka, pull request 5397).
  */
 #include "net/kafka_group.h"
 
@@ -8,14 +12,9 @@
 static BfStatus
 check_answer(const BfiRdkafka *rd, rd_kafka_event_t *answer, BfError *err)
 {
+	const rd_kafka_topic_partition_list_t *list = rd->event_topic_partition_list(answer);
 	rd_kafka_resp_err_t code = rd->event_error(answer);
-	size_t n = 0;
-	const void *const *groups =
-		code == RD_KAFKA_RESP_ERR_NO_ERROR ? rd->group.results(answer, &n) : NULL;
-	const rd_kafka_topic_partition_list_t *list = n > 0 ? rd->group.partitions(groups[0]) : NULL;
 
-	if (n > 0 && rd->group.error(groups[0]) != NULL)
-		code = rd->error_code(rd->group.error(groups[0]));
 	for (int i = 0; list != NULL && i < list->cnt && code == RD_KAFKA_RESP_ERR_NO_ERROR; i++)
 		code = list->elems[i].err;
 	if (code == RD_KAFKA_RESP_ERR_UNKNOWN_MEMBER_ID)
@@ -25,49 +24,44 @@ check_answer(const BfiRdkafka *rd, rd_kafka_event_t *answer, BfError *err)
 	return BF_OK;
 }
 
-/* A coordinator that does not answer says nothing about the other brokers, so the client stays
- * usable. */
 static BfStatus
-await_answer(BfKafkaClient *c, rd_kafka_queue_t *queue, BfError *err)
+commit(BfKafkaClient *c, const rd_kafka_topic_partition_list_t *list, rd_kafka_queue_t *queue,
+	   BfError *err)
 {
-	for (int ms = 0; ms < c->settings.timeout_s * 1000; ms += BFI_KAFKA_WAIT_MS)
-	{
-		rd_kafka_event_t *answer = c->rd->queue_poll(queue, BFI_KAFKA_WAIT_MS);
+	const rd_kafka_resp_err_t code = c->rd->commit_queue(c->handle, list, queue, NULL, NULL);
+	rd_kafka_event_t *answer;
+	BfStatus status;
 
-		if (answer != NULL)
-		{
-			const BfStatus status = check_answer(c->rd, answer, err);
-
-			c->rd->event_destroy(answer);
-			return status;
-		}
-		BF_TRY(bf_check_cancel(c->net->host, err));
-	}
-	return bf_net_unreachable(err, "the group's coordinator does not answer");
+	if (code != RD_KAFKA_RESP_ERR_NO_ERROR)
+		BF_FAIL(err, BF_ERR_IO, "%s", c->rd->err2str(code));
+	BF_TRY(bfi_kafka_await(c, queue, &answer, err));
+	if (answer == NULL)
+		return bf_net_unreachable(err, "the group's coordinator does not answer");
+	status = check_answer(c->rd, answer, err);
+	c->rd->event_destroy(answer);
+	return status;
 }
 
 BfStatus
-bf_kafka_group_report(BfKafkaClient *c, const char *group, const char *topic,
-					  const int64_t *offsets, int32_t n, BfError *err)
+bf_kafka_group_report(BfKafkaClient *c, const char *topic, const int64_t *offsets, int32_t n,
+					  BfError *err)
 {
-	const BfiRdkafka *rd = c->rd;
 	rd_kafka_topic_partition_list_t *list;
 	rd_kafka_queue_t *queue;
+	int32_t n_partitions;
 	BfStatus status;
-	void *request;
 
-	if (rd->group.alter == NULL)
-		BF_FAIL(err, BF_ERR_UNSUPPORTED, "reports to a group need librdkafka 2.0 or later");
+	BF_ASSERT(c->settings.group != NULL);
+	/* The first connection has a timeout of its own, and tells why a login fails. */
+	if (!c->answered)
+		BF_TRY(bf_kafka_partitions(c, topic, &n_partitions, err));
 	BF_TRY(bfi_kafka_renew_token(c, err));
-	list = rd->topic_partition_list_new(n);
+	list = c->rd->topic_partition_list_new(n);
 	for (int32_t p = 0; p < n; p++)
-		rd->topic_partition_list_add(list, topic, p)->offset = offsets[p];
-	request = rd->group.request_new(group, list);
-	queue = rd->queue_new(c->handle);
-	rd->group.alter(c->handle, &request, 1, NULL, queue);
-	status = await_answer(c, queue, err);
-	rd->queue_destroy(queue);
-	rd->group.request_destroy(request);
-	rd->topic_partition_list_destroy(list);
+		c->rd->topic_partition_list_add(list, topic, p)->offset = offsets[p];
+	queue = c->rd->queue_new(c->handle);
+	status = commit(c, list, queue, err);
+	c->rd->queue_destroy(queue);
+	c->rd->topic_partition_list_destroy(list);
 	return status;
 }

@@ -8,9 +8,9 @@
 
 #include "net/kafka_client.h"
 
-/* Sets the group's offsets of partitions 0 to n - 1. Brokers refuse that while it has members. */
-extern BfStatus
-bf_kafka_group_report(BfKafkaClient *c, const char *group, const char *topic,
-					  const int64_t *offsets, int32_t n, BfError *err) BF_MUST_CHECK;
+/* Sets the offsets of partitions 0 to n - 1 in the group of the client's settings. Brokers refuse
+ * that while it has members. */
+extern BfStatus bf_kafka_group_report(BfKafkaClient *c, const char *topic, const int64_t *offsets,
+									  int32_t n, BfError *err) BF_MUST_CHECK;
 
 #endif

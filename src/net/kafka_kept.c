@@ -35,6 +35,17 @@ remove_expired(const BfNetHost *net)
 	return NULL;
 }
 
+static BfKafkaClient *
+remove_oldest(void)
+{
+	int32_t oldest = 0;
+
+	for (int32_t i = 1; i < kept.n; i++)
+		if (kept.clients[i]->kept_us < kept.clients[oldest]->kept_us)
+			oldest = i;
+	return remove_client(oldest);
+}
+
 /* Runs on a thread for as long as any client is kept. */
 static void
 close_expired(void *arg)
@@ -63,19 +74,21 @@ void
 bf_kafka_keep(BfKafkaClient *c)
 {
 	const BfNetHost *net = c->net;
-	bool has_room;
+	BfKafkaClient *spare = c;
 
 	net->release_files(c->n_files);
 	c->n_files = 0;
 	c->kept_us = net->host->now_us(net->host);
 	net->lock();
 	kept.is_watched = kept.is_watched || net->start(close_expired, (void *) (uintptr_t) net);
-	has_room = kept.is_watched && kept.n < KEPT_MAX;
-	if (has_room)
+	if (kept.is_watched)
+	{
+		spare = kept.n == KEPT_MAX ? remove_oldest() : NULL;
 		kept.clients[kept.n++] = c;
+	}
 	net->unlock();
-	if (!has_room)
-		bf_kafka_close(c);
+	if (spare != NULL)
+		bf_kafka_close(spare);
 }
 
 BfKafkaClient *

@@ -7,7 +7,6 @@
 
 #define LIBRARY "librdkafka.so.1"
 #define VERSION_MIN 0x01060000
-#define VERSION_GROUPS 0x02000000
 #define FUNCTION(name) {"rd_kafka_" #name, &table.name},
 
 BfStatus
@@ -16,13 +15,6 @@ bfi_rdkafka(const BfNetHost *net, const BfiRdkafka **out, BfError *err)
 	static BfiRdkafka table;
 	static const BfNetFunction functions[] = {BFI_RDKAFKA_FUNCTIONS(FUNCTION)};
 	static const BfNetFunction version[] = {FUNCTION(version)};
-	static const BfNetFunction group[] = {
-		{"rd_kafka_AlterConsumerGroupOffsets_new", &table.group.request_new},
-		{"rd_kafka_AlterConsumerGroupOffsets_destroy", &table.group.request_destroy},
-		{"rd_kafka_AlterConsumerGroupOffsets", &table.group.alter},
-		{"rd_kafka_AlterConsumerGroupOffsets_result_groups", &table.group.results},
-		{"rd_kafka_group_result_error", &table.group.error},
-		{"rd_kafka_group_result_partitions", &table.group.partitions}};
 	static bool loaded;
 	void *epoch;
 
@@ -34,8 +26,6 @@ bfi_rdkafka(const BfNetHost *net, const BfiRdkafka **out, BfError *err)
 		BF_FAIL(err, BF_ERR_UNSUPPORTED, "%s is too old: it has version %d.%d, and 1.6 is needed",
 				LIBRARY, table.version() >> 24, (table.version() >> 16) & 0xff);
 	BF_TRY(bf_net_load(net, LIBRARY, functions, sizeof functions / sizeof *functions, err));
-	if (table.version() >= VERSION_GROUPS)
-		BF_TRY(bf_net_load(net, LIBRARY, group, sizeof group / sizeof *group, err));
 	BF_TRY(net->function(LIBRARY, "rd_kafka_message_leader_epoch", &epoch, err));
 	memcpy(&table.message_leader_epoch, &epoch, sizeof epoch);
 	BF_ASSERT(table.new != NULL &&table.destroy != NULL);

@@ -21,6 +21,8 @@
 	X(queue_get_partition) X(queue_new) X(queue_forward) X(queue_destroy) \
 	X(message_timestamp) X(message_headers) X(header_get_all) \
 	X(ConfigResource_new) X(ConfigResource_destroy) X(DescribeConfigs) X(queue_poll) \
+	X(AdminOptions_new) X(AdminOptions_set_request_timeout) X(AdminOptions_destroy) \
+	X(commit_queue) X(event_topic_partition_list) \
 	X(event_error) X(event_destroy) X(event_DescribeConfigs_result) \
 	X(DescribeConfigs_result_resources) X(ConfigResource_configs) \
 	X(ConfigEntry_name) X(ConfigEntry_value) \
@@ -33,17 +35,6 @@ typedef struct BfiRdkafka
 {
 	BFI_RDKAFKA_FUNCTIONS(BFI_RDKAFKA_MEMBER)
 	int32_t (*message_leader_epoch)(const rd_kafka_message_t *m); /* NULL before version 2.1 */
-	/* AlterConsumerGroupOffsets, without the types that older headers lack; NULL before 2.0. */
-	struct
-	{
-		void *(*request_new)(const char *group, const rd_kafka_topic_partition_list_t *offsets);
-		void (*request_destroy)(void *request);
-		void (*alter)(rd_kafka_t *handle, void **requests, size_t n, const void *options,
-					  rd_kafka_queue_t *queue);
-		const void *const *(*results)(const rd_kafka_event_t *answer, size_t *n);
-		const rd_kafka_error_t *(*error)(const void *result);
-		const rd_kafka_topic_partition_list_t *(*partitions)(const void *result);
-	} group;
 } BfiRdkafka;
 
 /* Loads the library, once. Not for threads. */

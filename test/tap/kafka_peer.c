@@ -24,6 +24,7 @@
 #define FIRST_TIME_MS 1700000000000LL
 #define FETCH_REQUEST 1
 #define PRODUCE_REQUEST 0
+#define FIND_COORDINATOR_REQUEST 10
 #define INIT_PRODUCER_ID_REQUEST 22
 
 static char brokers[512];
@@ -195,6 +196,21 @@ request_errors(void)
 	rd_kafka_mock_clear_request_errors(mock, request);
 	while (words[next_word] != NULL)
 		rd_kafka_mock_push_request_errors(mock, request, 1, number());
+}
+
+/* group broker: with 0, no group has a coordinator */
+static void
+coordinator(void)
+{
+	const char *group = word();
+	int broker = number();
+
+	rd_kafka_mock_clear_request_errors(mock, FIND_COORDINATOR_REQUEST);
+	if (broker != 0)
+		check(rd_kafka_mock_coordinator_set(mock, "group", group, broker));
+	for (int i = 0; broker == 0 && i < 100000; i++)
+		rd_kafka_mock_push_request_errors(mock, FIND_COORDINATOR_REQUEST, 1,
+										  RD_KAFKA_RESP_ERR_COORDINATOR_NOT_AVAILABLE);
 }
 
 /* ---- topics ---- */
@@ -526,6 +542,7 @@ static const struct
 	{"slow", slow},
 	{"topic_error", topic_error},
 	{"request_errors", request_errors},
+	{"coordinator", coordinator},
 	/* Of real brokers. */
 	{"drop", drop},
 	{"trim", trim},

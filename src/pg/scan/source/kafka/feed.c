@@ -145,12 +145,12 @@ bifang_feeds_poll(const List *feeds)
 void
 bifang_feed_report(const BifangOptions *o, const BifangFeedMark *mark)
 {
-	const BfKafkaSettings settings = bifang_kafka_settings(o, false);
+	BfKafkaSettings settings = bifang_kafka_settings(o, false);
 	MemoryContext cxt = bifang_asking_context();
 	BfError err = {0};
 
-	if (bf_kafka_group_report(bifang_kafka_client(cxt, &settings),
-							  bifang_to_utf8(o->consumer_group), bifang_to_utf8(o->topic),
+	settings.group = bifang_to_utf8(o->consumer_group);
+	if (bf_kafka_group_report(bifang_kafka_client(cxt, &settings), bifang_to_utf8(o->topic),
 							  mark->offsets, mark->n, &err) != BF_OK)
 		ereport(ERROR, (errcode(ERRCODE_CONNECTION_FAILURE),
 						errmsg("could not report the offsets of topic \"%s\" to group \"%s\": %s",
