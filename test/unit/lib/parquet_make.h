@@ -65,7 +65,7 @@ typedef struct MadeFile
 	int32_t n_rows;
 	const char *created_by; /* NULL: nobody */
 	bool typed_order;		/* the new statistics are in the order of the types */
-	bool total_order; /* they are IEEE_754_TOTAL_ORDER instead */
+	bool total_order;		/* they are IEEE_754_TOTAL_ORDER instead */
 } MadeFile;
 
 extern BfStatus made_parquet(BfBuffer *out, const MadeFile *file, BfError *err) BF_MUST_CHECK;
