@@ -35,6 +35,28 @@ DELETE FROM bifang.restored_table;
 COMMENT ON TABLE bifang.restored_table IS
 	'The foreign tables that a restore has created, with the release that may have dumped them, until the dump''s data ends.';
 
+-- The embedded warehouse --------------------------------------------------------------------------
+
+CREATE TABLE bifang.stored_file (
+	path text COLLATE "C" NOT NULL,
+	stored_at timestamptz NOT NULL,
+	part integer NOT NULL,
+	size bigint NOT NULL,
+	bytes bytea NOT NULL
+) USING heap WITH (autovacuum_vacuum_scale_factor = 0.05);
+-- A row fills a page, and a sample of 30,000 rows would take 240 MB.
+ALTER TABLE bifang.stored_file ALTER path SET STORAGE PLAIN, ALTER bytes SET STORAGE PLAIN,
+	ALTER path SET STATISTICS 0, ALTER stored_at SET STATISTICS 0, ALTER part SET STATISTICS 1,
+	ALTER size SET STATISTICS 0, ALTER bytes SET STATISTICS 0;
+CREATE INDEX stored_file_idx ON bifang.stored_file (path, stored_at, part);
+COMMENT ON TABLE bifang.stored_file IS 'The files of the embedded warehouse, each in parts that fill a page.';
+REVOKE ALL ON bifang.stored_file FROM PUBLIC;
+
+COMMENT ON FUNCTION bifang.lag_danger(regclass) IS
+	'Returns a row if an engine''s rows violate a constraint, or if a mirror or a feed has an alert. The view bifang.lag uses it.';
+COMMENT ON COLUMN bifang.lag.problem IS 'A conflict with an outside catalog, a violated constraint, a fault of a mirror or consumer, or why the table could not be examined.';
+COMMENT ON COLUMN bifang.lag.alert IS 'NULL if all is well, else stopped, starved, overdue, violated, differs, stale, lost or behind.';
+
 -- Preloading --------------------------------------------------------------------------------------
 
 DROP FUNCTION bifang.start_worker();
@@ -316,7 +338,7 @@ SELECT t.namespace,
 	CASE WHEN l.worker = 'not running' OR l.problem IS NOT NULL OR l.outage_since IS NOT NULL OR w.fails OR coalesce(m.error, t.uncopied) IS NOT NULL THEN 'stopped'
 		WHEN l.overdue AND w.failing IS NOT NULL THEN 'starved'
 		WHEN l.overdue OR l.beyond IS NOT NULL OR u.is_late OR t.table_id = 0 THEN 'overdue'
-		ELSE coalesce(nullif(d.alert, 'embedded'), c.alert, d.alert) END AS alert,
+		ELSE coalesce(d.alert, c.alert) END AS alert,
 	l.outage_since,
 	c.age AS consumer_age
 FROM (

@@ -588,6 +588,23 @@ COMMENT ON COLUMN bifang.last_file.table_key IS 'The table''s uuid, or its direc
 REVOKE ALL ON bifang.last_file FROM PUBLIC;
 SELECT pg_catalog.pg_extension_config_dump('bifang.last_file', '');
 
+-- The embedded warehouse --------------------------------------------------------------------------
+
+CREATE TABLE bifang.stored_file (
+	path text COLLATE "C" NOT NULL,
+	stored_at timestamptz NOT NULL,
+	part integer NOT NULL,
+	size bigint NOT NULL,
+	bytes bytea NOT NULL
+) USING heap WITH (autovacuum_vacuum_scale_factor = 0.05);
+-- A row fills a page, and a sample of 30,000 rows would take 240 MB.
+ALTER TABLE bifang.stored_file ALTER path SET STORAGE PLAIN, ALTER bytes SET STORAGE PLAIN,
+	ALTER path SET STATISTICS 0, ALTER stored_at SET STATISTICS 0, ALTER part SET STATISTICS 1,
+	ALTER size SET STATISTICS 0, ALTER bytes SET STATISTICS 0;
+CREATE INDEX stored_file_idx ON bifang.stored_file (path, stored_at, part);
+COMMENT ON TABLE bifang.stored_file IS 'The files of the embedded warehouse, each in parts that fill a page.';
+REVOKE ALL ON bifang.stored_file FROM PUBLIC;
+
 -- Dumps of version 0.1 ----------------------------------------------------------------------------
 -- Their ledgers and jobs come without table_id and catalog_name, and get the defaults at first.
 
@@ -2063,7 +2080,7 @@ COMMENT ON FUNCTION bifang.lag_row(regclass) IS
 CREATE FUNCTION bifang.lag_danger("table" regclass, OUT message text, OUT hint text, OUT alert text) RETURNS SETOF record
 	LANGUAGE C VOLATILE STRICT ROWS 1 AS 'MODULE_PATHNAME', 'bifang_table_danger';
 COMMENT ON FUNCTION bifang.lag_danger(regclass) IS
-	'Returns a row if an engine''s rows violate a constraint, if a mirror has an alert, or if the table lies in the data directory of a cluster with a standby or a WAL archive. The view bifang.lag uses it.';
+	'Returns a row if an engine''s rows violate a constraint, or if a mirror or a feed has an alert. The view bifang.lag uses it.';
 
 CREATE VIEW bifang.feeds WITH (security_barrier) AS
 SELECT f.foreign_table, f.feed, o.option_value AS topic, f.statement, f.author,
@@ -2128,7 +2145,7 @@ SELECT t.namespace,
 	CASE WHEN l.worker = 'not running' OR l.problem IS NOT NULL OR l.outage_since IS NOT NULL OR w.fails OR coalesce(m.error, t.uncopied) IS NOT NULL THEN 'stopped'
 		WHEN l.overdue AND w.failing IS NOT NULL THEN 'starved'
 		WHEN l.overdue OR l.beyond IS NOT NULL OR u.is_late OR t.table_id = 0 THEN 'overdue'
-		ELSE coalesce(nullif(d.alert, 'embedded'), c.alert, d.alert) END AS alert,
+		ELSE coalesce(d.alert, c.alert) END AS alert,
 	l.outage_since,
 	c.age AS consumer_age
 FROM (
@@ -2195,7 +2212,7 @@ COMMENT ON COLUMN bifang.lag.topic_offsets IS 'Records that wait in the topics t
 COMMENT ON COLUMN bifang.lag.beyond IS 'The lag limit that is exceeded.';
 COMMENT ON COLUMN bifang.lag.failing IS 'Jobs that fail or are blocked, with their reasons, and the next attempt.';
 COMMENT ON COLUMN bifang.lag.retry_at IS 'Jobs that fail or are blocked, with their reasons, and the next attempt.';
-COMMENT ON COLUMN bifang.lag.problem IS 'A conflict with an outside catalog, a violated constraint, a fault of a mirror or consumer, the danger to an embedded table, or why the table could not be examined.';
+COMMENT ON COLUMN bifang.lag.problem IS 'A conflict with an outside catalog, a violated constraint, a fault of a mirror or consumer, or why the table could not be examined.';
 COMMENT ON COLUMN bifang.lag.unpublished_rows IS 'Inserts and deletes that other engines do not see yet, and the age of the oldest.';
 COMMENT ON COLUMN bifang.lag.unpublished_age IS 'Inserts and deletes that other engines do not see yet, and the age of the oldest.';
 COMMENT ON COLUMN bifang.lag.worker IS 'running, not running, standby, or off by the option worker.';
@@ -2205,7 +2222,7 @@ COMMENT ON COLUMN bifang.lag.mirror_lag_bytes IS 'As lag_bytes and wal_bytes of 
 COMMENT ON COLUMN bifang.lag.mirror_wal_bytes IS 'As lag_bytes and wal_bytes of bifang.mirrors.';
 COMMENT ON COLUMN bifang.lag.warnings IS 'Warnings of ingests, newest first, and the time of the newest.';
 COMMENT ON COLUMN bifang.lag.warned_at IS 'Warnings of ingests, newest first, and the time of the newest.';
-COMMENT ON COLUMN bifang.lag.alert IS 'NULL if all is well, else stopped, starved, overdue, violated, differs, stale, lost, behind or embedded.';
+COMMENT ON COLUMN bifang.lag.alert IS 'NULL if all is well, else stopped, starved, overdue, violated, differs, stale, lost or behind.';
 COMMENT ON COLUMN bifang.lag.consumer_age IS 'The greatest age in bifang.consumers.';
 COMMENT ON COLUMN bifang.lag.outage_since IS 'Since when the store or outside catalog has not answered.';
 GRANT SELECT ON bifang.lag TO PUBLIC;

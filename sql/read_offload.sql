@@ -5,7 +5,7 @@ SET search_path = lone;
 \getenv root PG_ABS_SRCDIR
 \set helpers :root '/test/regress/helpers.sql'
 \i :helpers
-CREATE SERVER lone FOREIGN DATA WRAPPER bifang_fdw;
+CREATE SERVER lone FOREIGN DATA WRAPPER bifang_fdw OPTIONS (direct_load 'false');
 CREATE FOREIGN TABLE t (id int, old text, gone text) SERVER lone;
 INSERT INTO t SELECT g, md5(g::text), 'x' FROM generate_series(1, 70000) g;
 ALTER FOREIGN TABLE t ALTER id TYPE bigint, DROP gone, ADD tags int[];

@@ -9,7 +9,7 @@ SET search_path = rr, public;
 \set helpers :root '/test/regress/helpers.sql'
 \i :helpers
 CREATE SERVER rr FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse :'data');
-CREATE SERVER rrw FOREIGN DATA WRAPPER bifang_fdw;
+CREATE SERVER rrw FOREIGN DATA WRAPPER bifang_fdw OPTIONS (direct_load 'false');
 IMPORT FOREIGN SCHEMA shop LIMIT TO (orders) FROM SERVER rr INTO rr;
 \set topic :data '/kafka/many-*'
 IMPORT FOREIGN SCHEMA x FROM SERVER rr INTO rr OPTIONS (format 'kafka_log', location :'topic');

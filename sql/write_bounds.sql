@@ -5,7 +5,7 @@ SET client_min_messages = warning;
 CREATE SCHEMA wb;
 SET search_path = wb, public;
 \i :helpers
-CREATE SERVER wb FOREIGN DATA WRAPPER bifang_fdw;
+CREATE SERVER wb FOREIGN DATA WRAPPER bifang_fdw OPTIONS (direct_load 'false');
 
 -- Rows of a query with pruning by bounds and without it, and what was left out. NULL: they differ.
 CREATE FUNCTION found(query text) RETURNS text LANGUAGE plpgsql AS $$

@@ -51,7 +51,7 @@ INSERT INTO t VALUES (11002, 'next ledger');
 SELECT * FROM state;
 SELECT ledgers, entries, bytes > 0 AS some FROM bifang.offload('t');
 SELECT * FROM state;
-SELECT max(directory) FILTER (WHERE state = 'o') AS new_ledger, max(offload_path) AS offloaded FROM bifang.ledger WHERE table_namespace = 'wl' \gset
+SELECT max(directory) FILTER (WHERE state = 'o') AS new_ledger, max('base/' || (SELECT oid FROM pg_database WHERE datname = current_database()) || '/' || offload_path) AS offloaded FROM bifang.ledger WHERE table_namespace = 'wl' \gset
 SELECT (pg_stat_file(:'new_ledger', true)).size IS NOT NULL AS has_directory, (pg_stat_file(:'offloaded', true)).size IS NOT NULL AS has_offload_file;
 ROLLBACK;
 SELECT (pg_stat_file(:'new_ledger', true)).size IS NOT NULL AS has_directory, (pg_stat_file(:'offloaded', true)).size IS NOT NULL AS has_offload_file;

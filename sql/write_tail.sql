@@ -193,7 +193,7 @@ BEGIN;
 SELECT FROM bifang.settle('parts');
 SELECT FROM bifang.roll('parts');
 SELECT entries FROM bifang.offload('parts');
-SELECT f.batches FROM bifang.ledger l, bifang.offload_file(current_setting('data_directory') || '/' || offload_path) f
+SELECT f.batches FROM bifang.ledger l, bifang.offload_file(offload_path) f
 	WHERE l.ledger_id IN (SELECT ledger_id FROM bifang.ledgers WHERE table_name = 'parts') AND offload_path IS NOT NULL;
 ROLLBACK;
 INSERT INTO parts SELECT g, chr(97 + g % 3) FROM generate_series(6, 3000) g;

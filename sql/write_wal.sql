@@ -32,7 +32,7 @@ ROLLBACK;
 TABLE state;
 SELECT entries FROM bifang.offload('t');
 TABLE state;
-SELECT ledger.avro_schema IS NULL AS schema_went_along, f.batches FROM ledger, bifang.offload_file(current_setting('data_directory') || '/' || offload_path) f;
+SELECT ledger.avro_schema IS NULL AS schema_went_along, f.batches FROM ledger, bifang.offload_file(offload_path) f;
 
 -- A statement does not see the pieces that it has written; those of one that fails go.
 BEGIN;

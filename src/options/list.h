@@ -20,11 +20,6 @@
 #include "options/words.h"
 #include "manifest/facts.h"
 
-/* Where lake tables are when the server has no option warehouse, below the data directory. Short:
- * PostgreSQL takes a base backup of no file whose path there is longer than 99 bytes, and a table's
- * files have names of up to 68 (create.c). */
-#define BF_EMBEDDED_WAREHOUSE "bifang/lake"
-
 /* Types of options, as C types. Pointers are NULL where there is neither option nor default. */
 #define BF_OPTION_TYPE_TEXT const char * /* not empty */
 #define BF_OPTION_TYPE_ANY const char *	 /* any text, also an empty one */
@@ -160,8 +155,8 @@
 	  "standbys and backups have them. With files they are in live_dir.")                          \
 	X(direct_load, "direct_load", DIRECT_LOAD, ON_SERVER | ON_TABLE, \
 	  VALUE("auto"), ANYONE, LAKES, \
-	  "Whether large writes skip the log and go straight to Parquet. With auto they do if the "    \
-	  "warehouse is outside the data directory, unless the option log_storage is wal.")            \
+	  "Whether large writes skip the log and go straight to Parquet. With auto they do, "         \
+	  "unless the option log_storage is wal and the warehouse is not embedded.")                   \
 	X(alter_columns, "alter_columns", ALTER_COLUMNS, ON_SERVER | ON_TABLE, \
 	  VALUE("lake"), ANYONE, LAKES, \
 	  "Whether DROP COLUMN and RENAME COLUMN also change the lake table.")                         \
@@ -327,7 +322,7 @@
 /* Where the server keeps its tables. */
 #define BF_SERVER_OPTIONS(X) \
 	X(warehouse, "warehouse", LOCATION, ON_SERVER, \
-	  TOLD(BF_EMBEDDED_WAREHOUSE " in the data directory"), READERS, ALL, \
+	  TOLD("the embedded warehouse"), READERS, ALL, \
 	  "Directory or URI that holds the server's lake tables.")                                     \
 	X(offload_location, "offload_location", LOCATION, ON_SERVER, \
 	  TOLD("each table's own directory"), READERS, ALL, \

@@ -15,10 +15,7 @@ extern const char *const bf_table_parts[BF_TABLE_PARTS];
 /* Does the path end with the name of one of bf_table_parts? */
 extern bool bf_is_table_part(const char *path);
 
-/*
- * Prefix of the directory of hard links that a copy of the cluster uses; seven digits follow. See
- * pg/table/linked_copy.h.
- */
+/* Prefix of the directory in which release 0.6 kept a copied database's embedded table. */
 #define BF_LINKED_COPY_PREFIX "+"
 
 /* Converts a name to a path component that any file system and URI takes as it is. Returns whether

@@ -4,12 +4,19 @@
 #include "pg/catalog/identity.h"
 
 #include "access/htup_details.h"
+#include "access/table.h"
+#include "access/xact.h"
 #include "access/xlog.h"
 #include "miscadmin.h"
 #include "utils/memutils.h"
+#include "utils/snapmgr.h"
 
+#include "pg/catalog/log/ledgers.h"
 #include "pg/catalog/rows/mapper.h"
+#include "pg/catalog/tables/tables.h"
 #include "pg/server/changed.h"
+#include "pg/server/embedded.h"
+#include "pg/server/lists.h"
 
 typedef struct Row
 {
@@ -80,11 +87,45 @@ bifang_catalog_id(void)
 	return known.catalog_id;
 }
 
+static bool
+note_outside_table(void *has_one, const BifangLakeTable *row)
+{
+	*(bool *) has_one = !bifang_is_embedded(row->metadata_location);
+	return !*(bool *) has_one;
+}
+
+static bool
+has_rows(const char *table)
+{
+	Relation rel = bifang_rows_open(table, AccessShareLock);
+	BifangRows rows = bifang_rows_begin(rel, NULL, SnapshotSelf, 0, NULL);
+	const bool has = bifang_rows_next(&rows) != NULL;
+
+	bifang_rows_end(&rows);
+	table_close(rel, AccessShareLock);
+	return has;
+}
+
+/* Does the catalog name anything that another cluster may use too? */
+static bool
+reaches_outside(void)
+{
+	bool has_table = false;
+
+	if (!bifang_embedded_is_available() || has_rows("lease") || has_rows("schema_mirror"))
+		return true;
+	bifang_foreach (const BifangLedger, l, bifang_catalog_all_ledgers(NULL))
+		if (!l->in_wal && (l->state == BIFANG_LEDGER_OPEN || l->state == BIFANG_LEDGER_CLOSED))
+			return true;
+	bifang_catalog_visit_tables(note_outside_table, &has_table);
+	return has_table;
+}
+
 bool
 bifang_catalog_is_adopted(void)
 {
 	read_identity();
-	return known.adopted;
+	return known.adopted || !reaches_outside();
 }
 
 char *
@@ -105,10 +146,26 @@ bifang_catalog_not_adopted_text(void)
 const char *
 bifang_catalog_adoption_hint(void)
 {
-	return psprintf("If \"%s/bifang\" is not there, copy, link or move directory \"bifang\" of "
-					"the old data directory to it before that one is deleted; then call "
-					"bifang.adopt() in each database.",
+	return psprintf("If the old data directory has a directory \"bifang\", copy it to "
+					"\"%s/bifang\". Then call bifang.adopt() in each database.",
 					DataDir);
+}
+
+/* Returns false if another transaction has changed the row. */
+static bool
+record_adoption(bool (*lock)(Relation rel, HeapTuple tuple))
+{
+	const Row row = {.system = system_text()};
+	BifangCursor c;
+	bool is_locked;
+
+	bifang_cursor_open(&c, &fields, &(BifangLookup){.lock = RowExclusiveLock});
+	is_locked = bifang_cursor_next(&c, NULL) && lock(c.rel, c.tuple);
+	if (is_locked)
+		bifang_cursor_update(&c, &row, &row.system, NULL);
+	bifang_cursor_close(&c);
+	bifang_changed_note(BIFANG_CHANGED_LIST);
+	return is_locked;
 }
 
 void
@@ -119,20 +176,15 @@ bifang_catalog_check_adopted(void)
 						errmsg("lake tables of this database belong to another cluster"),
 						errdetail("%s", bifang_catalog_not_adopted_text()),
 						errhint("%s", bifang_catalog_adoption_hint())));
+	if (!known.adopted && !XactReadOnly && !IsInParallelMode())
+		(void) record_adoption(bifang_rows_try_lock);
 }
 
 void
 bifang_catalog_set_adopted(void)
 {
-	const Row row = {.system = system_text()};
-	BifangCursor c;
-
-	bifang_cursor_open(&c, &fields, &(BifangLookup){.lock = RowExclusiveLock});
-	if (!bifang_cursor_next(&c, NULL) || !bifang_rows_lock(c.rel, c.tuple))
+	if (!record_adoption(bifang_rows_lock))
 		bifang_rows_refuse();
-	bifang_cursor_update(&c, &row, &row.system, NULL);
-	bifang_cursor_close(&c);
-	bifang_changed_note(BIFANG_CHANGED_LIST);
 }
 
 uint64

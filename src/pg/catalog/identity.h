@@ -8,7 +8,8 @@
  *
  * pg_upgrade, and a reset of the control file, give a cluster another system identifier. Its files
  * may be elsewhere then, or shared with what it was before, so nothing is written, cut or removed
- * until somebody has said that it may be (pg/admin/recovery/adopt.c).
+ * until somebody has said that it may be (pg/admin/recovery/adopt.c). A catalog that has only
+ * embedded tables shares nothing, and its first writer adopts it.
  */
 #ifndef BIFANG_PG_CATALOG_IDENTITY_H
 #define BIFANG_PG_CATALOG_IDENTITY_H

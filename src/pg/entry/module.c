@@ -10,6 +10,7 @@
 #include "pg/outside/outside.h"
 #include "pg/query/hooks.h"
 #include "pg/scan/read/kind.h"
+#include "pg/server/embedded.h"
 #include "pg/server/host.h"
 #include "pg/server/jansson.h"
 #include "pg/server/preload.h"
@@ -28,6 +29,7 @@ _PG_init(void)
 	bifang_jansson_check();
 	bifang_preload_init();
 	bifang_host_init();
+	bifang_embedded_init();
 	bifang_settings_define();
 	bifang_kinds_init();
 	bifang_write_init();

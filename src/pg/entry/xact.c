@@ -22,6 +22,7 @@
 #include "pg/scan/read/kind.h"
 #include "pg/server/activity.h"
 #include "pg/server/changed.h"
+#include "pg/server/embedded.h"
 #include "pg/table/owner/witness.h"
 #include "pg/table/write/modify.h"
 #include "pg/worker/worker.h"
@@ -36,6 +37,7 @@ before_commit(void)
 	bifang_outside_remove_old_views();
 	/* The ledgers' bytes become durable. A failed sync fails the transaction. */
 	bifang_writes_make_durable();
+	bifang_embedded_store_changes();
 	bifang_witness_before_commit();
 	/* Kafka cannot take records back, so it gets them after every other step that can fail. */
 	bifang_outboxes(BIFANG_OUTBOX_SEND, InvalidSubTransactionId);
@@ -52,6 +54,7 @@ before_prepare(void)
 	bifang_outboxes(BIFANG_OUTBOX_REFUSE_PREPARE, InvalidSubTransactionId);
 	bifang_comments_before_commit();
 	bifang_writes_make_durable();
+	bifang_embedded_store_changes();
 	bifang_writes_hand_over();
 	bifang_changed_before_commit();
 }
@@ -62,6 +65,7 @@ end_reading(bool kept)
 {
 	bifang_remotes_close();
 	bifang_activity_count();
+	bifang_embedded_end();
 	bifang_changed_end(kept);
 }
 
@@ -116,8 +120,10 @@ on_subtransaction(SubXactEvent event, SubTransactionId subid, SubTransactionId p
 		bifang_remotes_close_busy();
 	bifang_loads_end_sub(subid, parent, abort);
 	bifang_writes_end_sub(subid, parent, abort);
-	if (abort)
-		bifang_outboxes(BIFANG_OUTBOX_ABORT_SUB, subid);
+	if (!abort)
+		return;
+	bifang_embedded_abort_sub(subid);
+	bifang_outboxes(BIFANG_OUTBOX_ABORT_SUB, subid);
 }
 
 void

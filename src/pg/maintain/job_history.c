@@ -23,7 +23,6 @@
 #include "pg/table/commit/commit.h"
 #include "pg/catalog/tables/archive.h"
 #include "pg/server/attempt.h"
-#include "pg/server/backup.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
@@ -258,7 +257,6 @@ void
 bifang_job_history_end(const BifangJobHistory *routine)
 {
 	BifangScratch scratch;
-	BifangTable t;
 
 	if (!OidIsValid(routine->relid))
 		return;
@@ -266,11 +264,7 @@ bifang_job_history_end(const BifangJobHistory *routine)
 	thin(routine);
 	bifang_uploads_wait(routine->uploads);
 	if (routine->uploads != NULL && bifang_pointer_first_left() != NULL)
-	{
-		bifang_commit_open(routine->relid, &t);
-		bifang_backup_wait(t.row.metadata_location);
 		bifang_catalog_prolong_job();
-	}
 	bifang_uploads_end(routine->uploads);
 	bifang_scratch_end(scratch);
 }

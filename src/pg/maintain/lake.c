@@ -34,6 +34,7 @@
 #include "pg/dml/change/concurrent_move.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/changes/changes.h"
+#include "pg/maintain/gc/embed.h"
 #include "pg/table/commit/commit.h"
 #include "pg/maintain/damage.h"
 #include "pg/maintain/internal.h"
@@ -309,6 +310,8 @@ begin_work(Oid relid, const char *function, bool needs_commit)
 	BifangTable t;
 
 	open_for_work(relid, function, &t);
+	if (bifang_table_embed(&t.row, false))
+		open_for_work(relid, function, &t);
 	if (bifang_table_claim_or_move(&t))
 		bifang_logical_files_hide(&t);
 	else if (needs_commit)

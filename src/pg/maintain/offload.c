@@ -33,7 +33,6 @@
 #include "pg/maintain/lake.h"
 #include "pg/maintain/portion.h"
 #include "pg/maintain/release.h"
-#include "pg/server/backup.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
@@ -310,7 +309,6 @@ offload_ledger(const BifangTable *t, BifangLedger *l, int64 n_entries)
 		if (bytes < 0)
 			return bytes;
 		bifang_remove_on_abort(l->offload_path, 0);
-		bifang_backup_wait(l->offload_path);
 		l->state = BIFANG_LEDGER_OFFLOADED;
 	}
 	bifang_catalog_update_ledger(l);

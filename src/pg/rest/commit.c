@@ -22,7 +22,6 @@
 #include "pg/rest/rebase.h"
 #include "pg/rest/statements.h"
 #include "pg/server/attempt.h"
-#include "pg/server/backup.h"
 #include "pg/server/files.h"
 #include "pg/server/lists.h"
 #include "pg/table/table.h"
@@ -174,7 +173,6 @@ move_pointer(BifangRest *r, const BifangLakeTable *row, BfStore *store, const Bf
 	BIFANG_CALL(bf_ice_serve_write, r->arena, store, next, row->metadata_location, &recorded);
 	path = bifang_location(recorded, "metadata location of a lake table");
 	bifang_remove_on_abort(path, 0);
-	bifang_backup_wait(path);
 	(void) bifang_rest_sql(move_pointer_sql, psprintf(INT64_FORMAT, row->id),
 						   bifang_catalog_stored_location(path), NULL);
 	return path;

@@ -8,6 +8,7 @@
 #include "iceberg/serve/load_result.h"
 #include "pg/rest/history.h"
 #include "pg/rest/statements.h"
+#include "pg/server/embedded.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 
@@ -105,6 +106,7 @@ bifang_rest_put_table(BifangRest *r, const BifangRestTable *t)
 	r->etag = view.latest_ms == 0
 				  ? bf_ice_serve_etag(r->arena, t->table.row.metadata_location, view.refs_only)
 				  : NULL;
+	bifang_embedded_fill_all(ice->location.found);
 	/* A table that cannot be written here can still be read. */
 	if (t->right >= BIFANG_REST_WRITE && t->table.options.file_mode != 0)
 		(void) bifang_rest_make_directories(ice->location.found, t->table.options.file_mode, &err);

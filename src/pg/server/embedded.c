@@ -1,62 +1,166 @@
 /*
- * pg/server/embedded.c: see embedded.h.
+ * pg/server/embedded.c: where the embedded warehouse's directories are; see embedded.h.
  */
-#include "pg/server/embedded.h"
+#include "pg/server/embedded_internal.h"
+
+#include <glob.h>
+#include <unistd.h>
 
 #include "access/xlog.h"
+#include "common/file_utils.h"
+#include "common/relpath.h"
+#include "miscadmin.h"
+#include "storage/fd.h"
 
-#include "pg/server/remove.h"
-#include "pg/server/roles.h"
-#include "pg/server/spi.h"
+#include "base/names.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
+#include "pg/server/lists.h"
 
-/* A standby has a lasting physical slot, or reports what it has replayed. pg_basebackup does
- * neither. The view pg_stat_replication would fix the transaction's pg_stat_activity. */
-#define STANDBYS                                                                                 \
-	"SELECT FROM pg_replication_slots WHERE slot_type = 'physical' AND NOT temporary UNION ALL " \
-	"SELECT FROM pg_stat_get_wal_senders() s WHERE replay_lsn IS NOT NULL AND NOT EXISTS "       \
-	"(SELECT FROM pg_replication_slots WHERE active_pid = s.pid AND slot_type = 'logical')"
+/* Empty until the backend has asked for it, which it does before it gives a thread any path. */
+static char root[MAXPGPATH];
 
-static bool
-has_standby(void)
+const char *
+bifang_embedded_root(void)
 {
-	const BifangIdentitySwitch caller = bifang_become_role(BIFANG_SUPERUSER);
-	const bool has = bifang_spi_internal(STANDBYS, 0, NULL).n > 0;
-
-	bifang_become_again(caller);
-	return has;
+	if (root[0] == '\0' && DatabasePath != NULL)
+		snprintf(root, sizeof root, "%s/%s/" BIFANG_EMBEDDED_DIR, DataDir, DatabasePath);
+	return root;
 }
 
-/* A warehouse does not exist before its first table, so the nearest directory above it counts. */
-static bool
-is_embedded(const char *dir)
+bool
+bifang_is_embedded(const char *path)
 {
-	char *path = pstrdup(dir);
-
-	while (path[0] == '/' && path[1] != '\0' && bifang_real_path(path) == NULL)
-		get_parent_directory(path);
-	return bifang_in_data_directory(path) ||
-		   bifang_in_data_directory(psprintf("%s/PG_VERSION", path));
+	return bifang_embedded_root()[0] != '\0' && bf_path_is_within(root, path);
 }
 
 const char *
-bifang_embedded_danger(const char *dir)
+bifang_embedded_stored_path(const char *path)
 {
-	if (!is_embedded(dir))
-		return NULL;
-	if (RecoveryInProgress() || has_standby())
-		return "files in an embedded warehouse do not reach this cluster's standby";
-	if (XLogArchivingActive())
-		return "files in an embedded warehouse do not reach this cluster's WAL archive";
-	return NULL;
+	const char *at = path[0] == '/' ? strstr(path, "/" BIFANG_EMBEDDED_DIR "/") : NULL;
+
+	return at != NULL ? at + 1 : NULL;
+}
+
+char *
+bifang_embedded_full_path(const char *stored)
+{
+	return bf_path_is_below(BIFANG_EMBEDDED_DIR, stored)
+			   ? psprintf("%s%s", bifang_embedded_root(), stored + strlen(BIFANG_EMBEDDED_DIR))
+			   : NULL;
+}
+
+char *
+bifang_embedded_former_root(void)
+{
+	return psprintf("%s/" BIFANG_FORMER_EMBEDDED_DIR, DataDir);
+}
+
+char *
+bifang_embedded_new_directory(void)
+{
+	for (;;)
+	{
+		const BfHost *host = bifang_host();
+		uint32 random;
+		BfPathInfo info;
+		char *dir;
+
+		BIFANG_CALL(host->random, host, &random, sizeof random);
+		dir = psprintf("%s/%08x", bifang_embedded_root(), random);
+		BIFANG_CALL(host->stat, host, dir, &info);
+		if (info.kind == BF_PATH_MISSING)
+			return dir;
+	}
+}
+
+static List *
+add_files(List *files, const char *dir)
+{
+	DIR *d = AllocateDir(dir);
+	List *dirs = NIL;
+	const struct dirent *entry;
+	ListCell *lc;
+
+	if (d == NULL && errno == ENOENT)
+		return files;
+	check_stack_depth();
+	while ((entry = ReadDir(d, dir)) != NULL)
+	{
+		char *path = psprintf("%s/%s", dir, entry->d_name);
+		const PGFileType type = get_dirent_type(path, entry, false, DEBUG1);
+
+		CHECK_FOR_INTERRUPTS();
+		if (type == PGFILETYPE_REG)
+			files = lappend(files, path);
+		else if (type == PGFILETYPE_DIR && strcmp(entry->d_name, ".") != 0 &&
+				 strcmp(entry->d_name, "..") != 0)
+			dirs = lappend(dirs, path);
+	}
+	FreeDir(d);
+	foreach (lc, dirs)
+		files = add_files(files, lfirst(lc));
+	return files;
+}
+
+List *
+bifang_files_below(const char *dir)
+{
+	return add_files(NIL, dir);
+}
+
+/* ---- the directories of all databases ---- */
+
+/* Returns their paths (char *) relative to the data directory, in which the server runs. */
+static List *
+all_directories(void)
+{
+	static const char *const patterns[] = {"base/*/" BIFANG_EMBEDDED_DIR,
+										   "pg_tblspc/*/" TABLESPACE_VERSION_DIRECTORY
+										   "/*/" BIFANG_EMBEDDED_DIR};
+	List *dirs = NIL;
+
+	for (size_t i = 0; i < lengthof(patterns); i++)
+	{
+		glob_t found = {0};
+		const int status = glob(patterns[i], GLOB_NOSORT, NULL, &found);
+
+		for (size_t k = 0; status == 0 && k < found.gl_pathc; k++)
+			dirs = lappend(dirs, pstrdup(found.gl_pathv[k]));
+		globfree(&found);
+		if (status != 0 && status != GLOB_NOMATCH)
+			ereport(ERROR, (errcode(ERRCODE_IO_ERROR),
+							errmsg("could not list the directories \"%s\"", patterns[i])));
+	}
+	return dirs;
+}
+
+List *
+bifang_embedded_databases(void)
+{
+	List *dirs = all_directories();
+	List *databases = NIL;
+
+	bifang_foreach (char, dir, dirs)
+	{
+		get_parent_directory(dir);
+		databases = lappend_oid(databases, atooid(bf_path_name(dir)));
+	}
+	list_free_deep(dirs);
+	return databases;
 }
 
 void
-bifang_warn_of_embedded(const char *dir)
+bifang_embedded_init(void)
 {
-	const char *danger = bifang_embedded_danger(dir);
-
-	if (danger != NULL)
-		ereport(WARNING, (errmsg("%s", danger),
-						  errdetail("A failover, pg_rewind or a restore can lose the table."),
-						  errhint(BIFANG_EMBEDDED_HINT)));
+	if (!process_shared_preload_libraries_in_progress ||
+		(access(STANDBY_SIGNAL_FILE, F_OK) != 0 && access(RECOVERY_SIGNAL_FILE, F_OK) != 0 &&
+		 access(BACKUP_LABEL_FILE, F_OK) != 0))
+		return;
+	bifang_foreach (const char, dir, all_directories())
+		if (!rmtree(dir, true))
+			ereport(FATAL,
+					(errcode(ERRCODE_IO_ERROR), errmsg("could not remove directory \"%s\"", dir),
+					 errdetail("It is a cache, which may be outdated."),
+					 errhint("Remove the directory, and start the server again.")));
 }

@@ -5,7 +5,6 @@
 
 #include <errno.h>
 #include <pwd.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "access/xlog.h"
@@ -13,6 +12,7 @@
 #include "utils/memutils.h"
 
 #include "base/names.h"
+#include "pg/server/embedded.h"
 #include "pg/server/encoding.h"
 #include "nodes/pg_list.h"
 
@@ -44,21 +44,6 @@ sqlstate_of(const BfError *err)
 		case BF_STATUS_COUNT: break;
 	}
 	return ERRCODE_INTERNAL_ERROR;
-}
-
-/* After pg_upgrade the files of embedded tables are in the old data directory. */
-static bool
-embedded_lake_is_missing(const BfError *err)
-{
-	char dir[MAXPGPATH];
-	struct stat st;
-	size_t n;
-
-	if (err->code != BF_ERR_NOTFOUND)
-		return false;
-	snprintf(dir, sizeof dir, "%s/bifang", DataDir);
-	n = strlen(dir);
-	return strncmp(err->object, dir, n) == 0 && err->object[n] == '/' && stat(dir, &st) != 0;
 }
 
 /* True if the file is named as Iceberg's data files, delete files and manifests are: with a uuid.
@@ -95,12 +80,11 @@ hint(const BfError *err)
 					   err->unverified);
 	if (err->sys_errno == EACCES && err->object[0] == '/')
 		return hint_at_permissions();
-	if (embedded_lake_is_missing(err))
-		return errhint(
-			"Directory \"bifang\" of the data directory, with all embedded tables, is "
-			"missing. After pg_upgrade copy, link or move it from the old data directory "
-			"before that one is deleted; then call bifang.adopt() in each database.");
-	if (err->code == BF_ERR_NOTFOUND && err->object[0] == '/' && RecoveryInProgress())
+	if (err->code == BF_ERR_CORRUPT && bifang_is_embedded(err->object))
+		return errhint("The file is a cached copy. If you remove it, it is written again from the "
+					   "database.");
+	if (err->code == BF_ERR_NOTFOUND && err->object[0] == '/' && RecoveryInProgress() &&
+		!bifang_is_embedded(err->object))
 		return errhint("Files are not in WAL. A standby reads a lake table where it shares the "
 					   "server's warehouse with the primary, and log_storage is wal.");
 	if (err->code == BF_ERR_NOTFOUND && strstr(err->text, "metadata file is missing") != NULL)
@@ -194,6 +178,15 @@ bifang_defer_error(BfError *err)
 }
 
 /* An error is left pending as a cancel, so that it cannot get lost on its way out of the core. */
+BfStatus
+bifang_pend_error(BfError *err)
+{
+	interruption = take_error();
+	QueryCancelPending = true;
+	InterruptPending = true;
+	return bf_error(err, BF_ERR_CANCEL, "cancelled on request");
+}
+
 void
 bifang_serve_interrupts(void)
 {
@@ -206,9 +199,7 @@ bifang_serve_interrupts(void)
 	PG_CATCH();
 	{
 		MemoryContextSwitchTo(cxt);
-		interruption = take_error();
-		QueryCancelPending = true;
-		InterruptPending = true;
+		(void) bifang_pend_error(&(BfError){0});
 	}
 	PG_END_TRY();
 }

@@ -14,22 +14,11 @@
 #include "pg/server/remove.h"
 #include "store/uri.h"
 
-/* The directory itself may not exist yet. */
-static bool
-will_be_in_data_directory(const char *dir)
-{
-	char *existing = pstrdup(dir);
-
-	while (access(existing, F_OK) != 0 && existing[0] == '/' && existing[1] != '\0')
-		get_parent_directory(existing);
-	return bifang_in_data_directory(existing);
-}
-
 void
 bifang_file_mode_set(const char *dir, int mode)
 {
 	if (!bf_is_uri(dir) && bifang_host_mode_of(dir, false) != mode)
-		bifang_host_mode_set(dir, mode == 0 || will_be_in_data_directory(dir) ? 0 : mode);
+		bifang_host_mode_set(dir, mode == 0 || bifang_will_be_in_data_directory(dir) ? 0 : mode);
 }
 
 static void

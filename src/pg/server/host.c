@@ -15,6 +15,7 @@
 #include "utils/timestamp.h"
 
 #include "base/notices.h"
+#include "pg/server/embedded_internal.h"
 #include "pg/server/error.h"
 #include "pg/server/host_internal.h"
 
@@ -117,6 +118,7 @@ host_cancelled(const BfHost *h)
 		return atomic_load_explicit(thread_cancelled, memory_order_relaxed);
 	if (unlikely(watch.gave_way != NULL) && INTERRUPTS_CAN_BE_PROCESSED())
 		cancel_for_waiters();
+	bifang_embedded_serve_threads();
 	if (likely(!InterruptPending) || !INTERRUPTS_CAN_BE_PROCESSED())
 		return false;
 	if (!QueryCancelPending && !ProcDiePending && !interrupts_deferred && IsTransactionState())

@@ -12,6 +12,7 @@
 #include "miscadmin.h"
 #include "storage/fd.h"
 
+#include "pg/server/embedded_internal.h"
 #include "pg/server/host.h"
 #include "pg/server/syscalls.h"
 #include "store/store.h"
@@ -26,6 +27,16 @@ id_of(const struct stat *st)
 	return (BifangFileId){(uint64) st->st_dev, (uint64) st->st_ino};
 }
 
+/* Has a missing path been looked for in the embedded warehouse's rows? Else errno says why not. */
+static bool
+is_filled(const char *path)
+{
+	if (errno != ENOENT || !bifang_is_embedded(path))
+		return false;
+	errno = EIO;
+	return bifang_embedded_fill(path, BIFANG_MISS_PATH, &(BfError){0}) == BF_OK;
+}
+
 bool
 bifang_file_id(const char *path, BifangFileId *id)
 {
@@ -33,7 +44,7 @@ bifang_file_id(const char *path, BifangFileId *id)
 
 	if (bf_is_uri(path))
 		*id = (BifangFileId){bf_store_uri_hash(path, false), bf_store_uri_hash(path, true)};
-	else if (stat(path, &st) == 0)
+	else if (stat(path, &st) == 0 || (is_filled(path) && stat(path, &st) == 0))
 		*id = id_of(&st);
 	else
 		return false;
@@ -75,8 +86,20 @@ bifang_in_data_directory(const char *path)
 	const char *data = bifang_real_path(DataDir);
 	size_t n = data != NULL ? strlen(data) : 0;
 
-	return real != NULL && data != NULL && strncmp(real, data, n) == 0 && real[n] == '/' &&
-		   same_mount(real, data);
+	return bifang_is_embedded(path) ||
+		   (real != NULL && data != NULL && strncmp(real, data, n) == 0 && real[n] == '/' &&
+			same_mount(real, data));
+}
+
+bool
+bifang_will_be_in_data_directory(const char *dir)
+{
+	char *existing = pstrdup(dir);
+
+	while (existing[0] == '/' && existing[1] != '\0' && access(existing, F_OK) != 0)
+		get_parent_directory(existing);
+	return bifang_in_data_directory(existing) ||
+		   bifang_in_data_directory(psprintf("%s/PG_VERSION", existing));
 }
 
 /* Removing ------------------------------------------------------------------------------------ */
@@ -240,12 +263,15 @@ bifang_remove(const char *path, BifangRemoveKind kind, BifangIsNamed named, void
 
 		ReleaseExternalFD();
 		if (e == ENOENT || e == ENOTDIR)
-			return BF_OK;
+			return bifang_embedded_note_removed(path, err);
 		return bf_error_errno(err, e, dir, "open directory");
 	}
 	remove_entry(&r, fd, dir, slash + 1, 0);
 	close(fd);
 	ReleaseExternalFD();
+	if (r.first.code == BF_OK && (kind != BIFANG_REMOVE_FILE || out->kept == 0) &&
+		bifang_embedded_note_removed(path, err) != BF_OK)
+		return err->code;
 	/* A single file that comes back is found again, a directory only by the queue. */
 	if (r.first.code == BF_OK &&
 		(kind == BIFANG_REMOVE_FILE || sync_removals(&r, dir[0] != '\0' ? dir : "/")))

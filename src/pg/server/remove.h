@@ -29,6 +29,8 @@ extern char *bifang_real_path(const char *path);
 /* Does it lie in the data directory, wherever links lead, and not in what is mounted into it? Then
  * a copy of the data directory has a copy of it. */
 extern bool bifang_in_data_directory(const char *path);
+/* The same for a directory that may not exist yet. */
+extern bool bifang_will_be_in_data_directory(const char *dir);
 
 typedef enum BifangRemoveKind
 {

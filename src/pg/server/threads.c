@@ -16,6 +16,7 @@
 
 #include "codec/codec.h"
 #include "engine/pipeline/work.h"
+#include "pg/server/embedded_internal.h"
 #include "pg/server/host.h"
 #include "pg/server/host_internal.h"
 #include "pg/server/settings.h"
@@ -198,8 +199,15 @@ bifang_threads_init(void)
 static BfStatus
 open_file(const BfHost *h, const char *path, BfOpenMode mode, int *file, BfError *err)
 {
+	const int flags = O_RDONLY | O_CLOEXEC | O_NONBLOCK;
+
 	BF_NEVER(err, mode != BF_OPEN_READ);
-	*file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	*file = open(path, flags);
+	if (*file < 0 && errno == ENOENT && bifang_is_embedded(path))
+	{
+		BF_TRY(bifang_embedded_fill(path, BIFANG_MISS_PATH, err));
+		*file = open(path, flags);
+	}
 	if (*file < 0)
 		return bf_error_errno(err, errno, path, "open file");
 	if (bifang_host_check_regular(*file, path, err) == BF_OK)
@@ -246,6 +254,7 @@ bifang_thread_arena(MemoryContext cxt, const char *name, size_t bytes_max)
 		return NULL;
 	if (host.open == NULL)
 	{
+		(void) bifang_embedded_root();
 		host = *bifang_host();
 		host.open = open_file;
 		host.close = close_file;

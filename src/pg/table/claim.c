@@ -24,7 +24,6 @@
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
-#include "pg/table/linked_copy.h"
 #include "pg/table/owner/lease.h"
 #include "pg/table/owner/witness.h"
 
@@ -107,11 +106,6 @@ move_to_own_directory(BifangTable *t)
 	const char *dir =
 		psprintf("%s/" BF_COPIES_DIR "/%s", bf_location_root(at), bifang_lease_id(&ours));
 
-	if (!bf_is_uri(at->found) && at->original == NULL && bifang_in_data_directory(at->found))
-	{
-		reopen(t, bifang_link_table(&t->row, &ours));
-		return;
-	}
 	/* A former primary is about to be demoted, or needs an operator. */
 	if (!bifang_lease_is_held(ours.identity, dir) ||
 		(MyBackendType == B_BG_WORKER && bifang_lease_has_state(dir, BF_LEASE_LOST)))

@@ -22,6 +22,7 @@
 #include "pg/catalog/tables/bound.h"
 #include "pg/catalog/tables/ownership.h"
 #include "pg/server/dump_script.h"
+#include "pg/server/embedded.h"
 #include "pg/server/encoding.h"
 #include "pg/server/files.h"
 #include "pg/server/preload.h"
@@ -329,7 +330,7 @@ bifang_table_may_remove(const BfIceTable *t, const char *metadata_path)
 			   BIFANG_OWNER_OURS;
 }
 
-/* A copy of the cluster takes an embedded directory along, but not the outside catalog's table. */
+/* A copy of the database takes an embedded directory along, but not the outside catalog's table. */
 BifangOwner
 bifang_table_owner(const BfIceTable *t)
 {
@@ -339,7 +340,7 @@ bifang_table_owner(const BfIceTable *t)
 
 	if (owner == BIFANG_OWNER_OURS && bf_ice_is_local_copy(t->metadata) && !bf_is_uri(dir) &&
 		bifang_mark_read(NULL, dir, &m) == BIFANG_MARK_READ &&
-		!bifang_lease_is_held(m.identity, dir))
+		(strcmp(m.origin, bifang_catalog_origin()) != 0 || !bifang_lease_is_held(m.identity, dir)))
 		return BIFANG_OWNER_COPY;
 	return owner;
 }
@@ -374,6 +375,7 @@ bifang_table_check_write(const BifangOptions *o, const BfIceTable *t, Oid role, 
 	size_t n = strlen(o->warehouse);
 
 	if ((strncmp(dir, o->warehouse, n) == 0 && dir[n] == '/') ||
+		(bifang_is_embedded(o->warehouse) && bifang_in_data_directory(dir)) ||
 		has_privs_of_role(role, ROLE_PG_WRITE_SERVER_FILES))
 		return;
 	ereport(ERROR,

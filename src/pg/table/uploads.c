@@ -5,6 +5,7 @@
 
 #include "utils/memutils.h"
 
+#include "pg/server/embedded.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
@@ -40,6 +41,7 @@ bifang_uploads_wait(const BifangUploads *u)
 {
 	if (u != NULL)
 		BIFANG_CALL(bf_outbox_wait, u->outbox);
+	bifang_embedded_store_changes();
 }
 
 void

@@ -32,7 +32,6 @@
 #include "pg/ingest/mirrors.h"
 #include "pg/maintain/gc/gc.h"
 #include "pg/maintain/job_history.h"
-#include "pg/server/backup.h"
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
 #include "pg/table/ledger/locks.h"
@@ -133,16 +132,6 @@ lock_subject(const BfJobSubject *b, BfJobKind job)
 		   lock_for_maintenance(b, job);
 }
 
-/* Would the job have to wait for a base backup? */
-static bool
-meets_backup(const BfJobSubject *b)
-{
-	BifangOptions o;
-
-	bifang_options_get(b->relid, &o);
-	return bifang_backup_copies(o.warehouse);
-}
-
 /* May a running restore still replace the table's lake table by one with the dump's rows? */
 static bool
 meets_restore(const BfJobSubject *b)
@@ -212,11 +201,6 @@ bifang_do_job(const BfJobSubject *b, BfJobKind job, BfJobSetback *setback, const
 	}
 	if (!lock_subject(b, job))
 		return false;
-	if (meets_backup(b))
-	{
-		*obstacle = "gave way to a base backup";
-		return false;
-	}
 	before = bifang_become_owner(b->relid);
 	/* An ingest runs in a subtransaction, which the move of a flush within it must not outlive. */
 	if (job != BF_JOB_INGEST)

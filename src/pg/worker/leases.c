@@ -56,6 +56,7 @@ bifang_await_promotion(void)
 	{
 		bifang_note_streaming();
 		bifang_slots_drop_on_standby();
+		bifang_standby_prune_caches();
 		(void) WaitLatch(MyLatch, WL_LATCH_SET | WL_TIMEOUT | WL_EXIT_ON_PM_DEATH,
 						 PROMOTION_POLL_MS, bifang_wait_event(&event, "BifangLauncherMain"));
 		ResetLatch(MyLatch);

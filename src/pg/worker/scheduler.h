@@ -29,6 +29,8 @@ extern void bifang_roster_give_up(void);
 
 /* Waits until the server is a primary. Meanwhile it records that the standby is streaming. */
 extern void bifang_await_promotion(void);
+/* Takes the next step in pruning a standby's caches (standby.c). It does not wait. */
+extern void bifang_standby_prune_caches(void);
 /* Starts the checks of warehouse leases that are due, and returns the time of the next check. */
 extern int64 bifang_leases_tend(int64 now);
 /*

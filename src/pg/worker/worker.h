@@ -30,6 +30,7 @@ extern PGDLLEXPORT void bifang_worker_main(Datum arg);
 extern PGDLLEXPORT void bifang_follower_main(Datum arg);
 extern PGDLLEXPORT void bifang_feed_follower_main(Datum arg);
 extern PGDLLEXPORT void bifang_copier_main(Datum arg);
+extern PGDLLEXPORT void bifang_prune_main(Datum arg);
 extern PGDLLEXPORT void bifang_lease_main(Datum arg);
 
 /* Before a commit: notes the tables whose outside catalogs are to get the transaction's changes. */

@@ -44,7 +44,6 @@
 #include "pg/maintain/lake.h"
 #include "pg/outside/outside.h"
 #include "pg/server/attempt.h"
-#include "pg/server/embedded.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
@@ -178,15 +177,6 @@ check_adopted(BifangCheck *c)
 }
 
 static void
-check_embedded(BifangCheck *c)
-{
-	const char *danger = bifang_embedded_danger(c->t.ice->location.found);
-
-	if (danger != NULL)
-		bifang_check_found(c, "warning", "table", "embedded: %s. " BIFANG_EMBEDDED_HINT, danger);
-}
-
-static void
 check_all_of(void *arg)
 {
 	BifangCheck *c = arg;
@@ -208,7 +198,6 @@ check_all_of(void *arg)
 	bifang_check_keys(c);
 	check_feeds(c);
 	check_publications(c);
-	check_embedded(c);
 	bifang_progress_phase(BIFANG_PHASE_LEDGERS);
 	bifang_progress_total(c->n_ledgers, 0);
 	for (int32 i = 0; i < c->n_ledgers; i++)

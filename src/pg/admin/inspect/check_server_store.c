@@ -10,10 +10,10 @@
 
 #include "pg/catalog/store/access.h"
 #include "pg/server/attempt.h"
-#include "pg/server/embedded.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
+#include "pg/server/remove.h"
 #include "pg/server/host.h"
 
 #define TIDY_MS 500
@@ -183,7 +183,7 @@ void
 bifang_check_server_stores(BifangServerCheck *t)
 {
 	const BifangOptions *o = &t->options;
-	const bool embedded = strcmp(o->warehouse, psprintf("%s/" BF_EMBEDDED_WAREHOUSE, DataDir)) == 0;
+	const bool embedded = bifang_will_be_in_data_directory(o->warehouse);
 	const char *p = o->allowed_locations != NULL ? o->allowed_locations : "";
 
 	if (!embedded)
@@ -192,11 +192,9 @@ bifang_check_server_stores(BifangServerCheck *t)
 	{
 		/* Not every role may know where the data directory is. */
 		t->part = "warehouse";
-		t->target = BF_EMBEDDED_WAREHOUSE;
+		t->target = "embedded";
 		try_place(t, o, o->warehouse, NULL, t->read_only);
 	}
-	if (o->format->lake && !o->remote_catalog)
-		bifang_warn_of_embedded(o->warehouse);
 	if (o->offload_location != NULL)
 		try_option(t, "offload_location", o->offload_location, t->read_only);
 	for (p += strspn(p, ", "); *p != '\0'; p += strspn(p, ", "))

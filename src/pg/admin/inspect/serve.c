@@ -31,6 +31,7 @@
 #include "pg/scan/read/taken.h"
 #include "pg/scan/read/worklist.h"
 #include "pg/scan/follow/follow.h"
+#include "pg/server/embedded.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
@@ -212,6 +213,7 @@ bifang_serve_manifest(PG_FUNCTION_ARGS)
 	touched = bifang_touched_with(
 		bifang_touched(bifang_changes_pending(point.table_id, snap, true)),
 		bifang_follow_pending(point.table, o.relid, point.table_id, snap).places);
+	bifang_embedded_fill_all(point.table->location.found);
 	show_part(&r, a, (Part){"metadata", pins->metadata_path});
 	for (const BfScanLedger *l = pins->ledgers; l < pins->ledgers + pins->n_ledgers; l++)
 	{

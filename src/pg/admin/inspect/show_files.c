@@ -19,6 +19,7 @@
 #include "pg/convert/out.h"
 #include "pg/convert/typemap.h"
 #include "pg/scan/read/kind.h"
+#include "pg/server/embedded.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
@@ -34,6 +35,8 @@ path_argument(FunctionCallInfo fcinfo, const char *function)
 	bifang_check_path_role(function);
 	if (strncmp(path, "bifang/", 7) == 0)
 		path = psprintf("%s/%s", DataDir, path);
+	else if (bifang_embedded_full_path(path) != NULL)
+		path = bifang_embedded_full_path(path);
 	return bifang_to_utf8(bifang_location(path, "path"));
 }
 

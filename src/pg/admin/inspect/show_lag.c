@@ -22,7 +22,6 @@
 #include "pg/scan/follow/conflicts.h"
 #include "pg/server/activity.h"
 #include "pg/server/attempt.h"
-#include "pg/server/embedded.h"
 #include "pg/server/lists.h"
 #include "pg/server/version.h"
 #include "pg/table/table.h"
@@ -247,16 +246,6 @@ bifang_table_consumers(PG_FUNCTION_ARGS)
 	return inspect_unless_dropped(fcinfo, bifang_show_consumers);
 }
 
-static void
-see_danger(void *arg)
-{
-	Seen *s = arg;
-	BifangLakeTable row;
-
-	if (bifang_catalog_lookup(s->options, GetActiveSnapshot(), &row))
-		s->problem = bifang_embedded_danger(row.metadata_location);
-}
-
 /* The message may show values, and the rule may be another foreign table's. */
 static void
 see_violation(void *arg)
@@ -311,8 +300,6 @@ show_danger(BifangShow *r, const BifangOptions *o)
 				   "Ingest the records again with bifang.seek_feed(), or accept the rows with "
 				   "bifang.acknowledge().",
 				   "differs");
-	else if (bifang_attempt(see_danger, &s) == NULL && s.problem != NULL)
-		show_alert(r, s.problem, BIFANG_EMBEDDED_HINT, "embedded");
 }
 
 Datum

@@ -39,8 +39,10 @@
 #include "pg/catalog/tables/walls.h"
 #include "pg/catalog/store/access.h"
 #include "pg/ingest/mirrors.h"
+#include "pg/maintain/gc/embed.h"
 #include "pg/maintain/gc/guests.h"
 #include "pg/maintain/gc/places.h"
+#include "pg/server/embedded.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
@@ -253,12 +255,12 @@ adopt_table(Adoption *a, const BifangLakeTable *row)
 		(void) take_named(a, store, offload_root, &ours, NULL);
 }
 
-/* An embedded table is still found in the data directory that the catalog comes from, but that is
+/* An embedded table of an earlier release is still found in the data directory that the catalog comes from, but that is
  * about to be removed: it has to be in this one. */
 static const char *
 place_here(const char *metadata_path)
 {
-	const char *embedded = strstr(metadata_path, "/" BF_EMBEDDED_WAREHOUSE "/");
+	const char *embedded = strstr(metadata_path, "/" BIFANG_FORMER_EMBEDDED_DIR "/");
 	BifangFileId id;
 
 	if (embedded == NULL || bf_is_uri(metadata_path) ||
@@ -427,6 +429,7 @@ bifang_adopt(PG_FUNCTION_ARGS)
 	adopt_left(&a, ledgers);
 	UnregisterSnapshot(snap);
 	CommandCounterIncrement();
+	bifang_tables_embed(true);
 	bifang_creators_pin();
 	bifang_mirrors_adopt(mirrored, a.force);
 	if (a.taken > 0)

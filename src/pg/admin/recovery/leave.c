@@ -26,6 +26,7 @@
 #include "pg/maintain/publish.h"
 #include "pg/server/attempt.h"
 #include "pg/server/dump_script.h"
+#include "pg/server/embedded.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -215,6 +216,8 @@ bifang_on_drop_extension(PG_FUNCTION_ARGS)
 	bifang_catalog_visit_tables(publish_deletes, NULL);
 	tell_ledgers();
 	bifang_catalog_visit_tables(tell_table, &s);
+	/* The directory is all that stays of an embedded warehouse. */
+	bifang_embedded_fill_all(bifang_embedded_root());
 	if (s.n > 0 && bifang_catalog_is_adopted())
 		bifang_mark_set_last_ledger(bifang_catalog_new_ledger_id());
 	if (s.n > 0)

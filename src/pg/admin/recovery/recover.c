@@ -44,6 +44,7 @@
 #include "pg/maintain/gc/places.h"
 #include "pg/ddl/options/servers.h"
 #include "pg/scan/read/stored_rows.h"
+#include "pg/server/embedded.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -791,7 +792,11 @@ bifang_recover(PG_FUNCTION_ARGS)
 	collect_all_live(&r);
 	recover_guests(&r);
 	for (Turn turn = OWN_TABLES; turn <= COPIES_OF_OTHERS; turn++)
+	{
 		recover_in(&r, r.o.warehouse, 1, turn);
+		if (bifang_is_embedded(r.o.warehouse))
+			recover_in(&r, r.o.found_tables, 1, turn);
+	}
 	bifang_recovery_end();
 	return (Datum) 0;
 }

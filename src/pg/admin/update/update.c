@@ -29,6 +29,7 @@
 #include "pg/ddl/tables/writers.h"
 #include "pg/ingest/mirrors.h"
 #include "pg/maintain/amend.h"
+#include "pg/maintain/gc/embed.h"
 #include "pg/maintain/publish.h"
 #include "pg/server/attempt.h"
 #include "pg/server/changed.h"
@@ -111,6 +112,7 @@ migrate(void)
 		(void) bifang_attempt(allow_pending_deletes, &relid);
 	bifang_creators_pin();
 	(void) bifang_old_markers_replace();
+	bifang_tables_embed(true);
 	/* A standby inherits only a lease that it knows, and the worker would begin it later. */
 	if (bifang_maintenance_runs())
 		(void) bifang_leases_begin_missing();

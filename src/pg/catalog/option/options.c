@@ -14,13 +14,16 @@
 #include "utils/syscache.h"
 #include "utils/varlena.h"
 
+#include "base/names.h"
 #include "pg/catalog/option/removed.h"
 #include "pg/catalog/rows/release.h"
 #include "pg/server/cache.h"
 #include "pg/server/dump_script.h"
+#include "pg/server/embedded.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
+#include "pg/server/remove.h"
 #include "pg/server/settings.h"
 
 void
@@ -29,6 +32,27 @@ bifang_import_options_get(List *options, BifangOptions *io)
 	bifang_option_check(options, BF_ON_IMPORT);
 	bifang_option_take(options, BF_ON_IMPORT, io);
 	bifang_option_check_format(options, BF_ON_IMPORT, io->format);
+}
+
+static bool
+is_in_data_directory(const char *dir)
+{
+	return dir != NULL && bf_path_is_within(DataDir, dir) && bifang_will_be_in_data_directory(dir);
+}
+
+/* Any other place in the data directory would hold the only copy of new files. */
+static void
+choose_warehouse(BifangOptions *o)
+{
+	const bool is_inside = o->warehouse == NULL || is_in_data_directory(o->warehouse);
+
+	if (o->warehouse == NULL)
+		o->warehouse = bifang_embedded_former_root();
+	o->found_tables = o->warehouse;
+	if (is_inside && bifang_embedded_is_available())
+		o->warehouse = bifang_embedded_root();
+	if (is_in_data_directory(o->offload_location) && bifang_embedded_is_available())
+		o->offload_location = NULL;
 }
 
 void
@@ -49,8 +73,7 @@ bifang_server_options_get(Oid serverid, BifangOptions *out)
 	out->names_catalog = out->catalog_name != NULL;
 	if (!out->names_catalog)
 		out->catalog_name = server->servername;
-	if (out->warehouse == NULL)
-		out->warehouse = psprintf("%s/" BF_EMBEDDED_WAREHOUSE, DataDir);
+	choose_warehouse(out);
 	if (out->log_storage == BF_LOG_AS_SET)
 		out->log_storage = out->live_dir == NULL && strcmp(bifang_log_storage, "wal") == 0
 							   ? BF_LOG_WAL

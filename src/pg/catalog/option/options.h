@@ -37,6 +37,9 @@ typedef struct BifangOptions
 	bool own_map;		 /* the table has a location map itself, not its server */
 	bool local_only;	 /* an outside catalog is not asked for the commits of other engines */
 	bool remote_catalog; /* another database has the catalog: see remote.h */
+	/* Where tables are looked for that the catalog lacks: the warehouse, or the directory in the
+	 * data directory for which the embedded warehouse stands. */
+	const char *found_tables;
 	const BifangFormat *format; /* that format_name means */
 	/* The settings of time travel that count (travel.h); NULL for the session's present ones. */
 	const struct BifangTravel *travel;

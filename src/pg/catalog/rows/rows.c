@@ -24,6 +24,7 @@
 
 #include "pg/catalog/rows/release.h"
 #include "pg/server/cache.h"
+#include "pg/server/embedded.h"
 #include "pg/server/encoding.h"
 #include "pg/server/roles.h"
 #include "pg/server/version.h"
@@ -508,15 +509,22 @@ bifang_rows_stored_path(const char *path)
 	size_t n = strlen(DataDir);
 
 	Assert(path[0] == '/' || bf_is_uri(path));
+	if (bifang_is_embedded(path) && bifang_embedded_stored_path(path) != NULL)
+		return bifang_embedded_stored_path(path);
 	return strncmp(path, DataDir, n) == 0 && path[n] == '/' ? path + n + 1 : path;
 }
 
 char *
 bifang_rows_full_path(char *stored)
 {
+	char *embedded;
+
 	if (stored == NULL)
 		return NULL;
 	stored = bifang_to_utf8(stored);
+	embedded = bifang_embedded_full_path(stored);
+	if (embedded != NULL)
+		return embedded;
 	return stored[0] == '/' || bf_is_uri(stored) ? stored : psprintf("%s/%s", DataDir, stored);
 }
 

@@ -114,7 +114,8 @@ extern int64
 bifang_rows_new_id(const char *sequence, const char *table, const char *index, AttrNumber att);
 
 /* Paths. A copy of the cluster at another place, say a restored base backup, must find its own
- * files and leave the first one's alone. So paths below the data directory are kept without it. */
+ * files and leave the first one's alone. So paths below the data directory are kept without it, and
+ * those in the embedded warehouse without the database's directory. */
 extern const char *bifang_rows_stored_path(const char *path);
 extern char *bifang_rows_full_path(char *stored);
 /* Paths are UTF-8, rows are text of the database. */

@@ -13,10 +13,11 @@
 #include "pg/catalog/rows/release.h"
 #include "pg/catalog/rows/mapper.h"
 #include "pg/catalog/tables/engine_views.h"
-#include "pg/server/backup.h"
+#include "pg/server/embedded.h"
 #include "pg/server/encoding.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
+#include "pg/server/storage/listing.h"
 
 enum
 {
@@ -55,9 +56,9 @@ open_named(BifangCursor *c, const BifangLakeTable *t, Snapshot snap, LOCKMODE lo
 									   lock});
 }
 
-/* Of a location, which other programs read too and which is kept whole, the part in the embedded
- * warehouse counts when it is not below the data directory, but this cluster has that file. NULL:
- * it is neither a local file nor one in a store. */
+/* A location is kept whole, because other programs read it too. One in any database's embedded
+ * warehouse means the same file in this one's. So does one in the directory of earlier releases, if
+ * this cluster has that file. NULL: it is neither a local file nor one in a store. */
 char *
 bifang_catalog_find_path(const char *location)
 {
@@ -70,7 +71,9 @@ bifang_catalog_find_path(const char *location)
 	if (path == NULL)
 		return NULL;
 	path = bifang_to_utf8(path);
-	in_lake = strstr(path, "/" BF_EMBEDDED_WAREHOUSE "/");
+	if (bifang_embedded_stored_path(path) != NULL)
+		return bifang_embedded_full_path(bifang_embedded_stored_path(path));
+	in_lake = strstr(path, "/" BIFANG_FORMER_EMBEDDED_DIR "/");
 	if (in_lake == NULL || bf_is_uri(path) || bifang_rows_stored_path(path) != path)
 		return path;
 	own = psprintf("%s%s", DataDir, in_lake);
@@ -280,7 +283,15 @@ bifang_catalog_insert_table(BifangLakeTable *t)
 {
 	bifang_catalog_check_names(t);
 	bifang_engine_view_refuse_name(t->catalog, t->ns, t->name);
-	bifang_backup_wait(t->metadata_location);
+	if (bifang_embedded_stored_path(t->metadata_location) != NULL &&
+		!bifang_is_embedded(t->metadata_location))
+		ereport(ERROR,
+				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+				 errmsg("cannot register a table in the embedded warehouse of another database"),
+				 errdetail("That directory is only a cache."),
+				 errhint("Copy the table with pg_dump, or call bifang.move_to_warehouse() in its "
+						 "database first.")));
+	bifang_embedded_take_in(bifang_table_directory(t->metadata_location));
 	if (t->id == 0)
 		t->id = new_table_id();
 	bifang_fields_insert(&fields, &(Row){*t, bifang_catalog_stored_location(t->metadata_location),
@@ -322,7 +333,6 @@ bifang_catalog_move_pointer(const BifangLakeTable *t, const char *new_location)
 	BifangCursor c;
 	bool found;
 
-	bifang_backup_wait(new_location);
 	found = lock_table_row(&c, t);
 	if (found)
 	{

@@ -41,7 +41,6 @@
 #include "pg/maintain/lake.h"
 #include "pg/maintain/optimize/optimize.h"
 #include "pg/outside/attach.h"
-#include "pg/server/embedded.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
@@ -223,10 +222,7 @@ move_table(Oid relid)
 	bifang_table_check_owner(relid);
 	bifang_open_newest(relid, &t);
 	if (is_in_warehouse(&t) || bifang_is_staging_table(relid))
-	{
-		bifang_warn_of_embedded(t.ice->location.found);
 		return false;
-	}
 	lock_alone(&t);
 	if (is_in_warehouse(&t))
 		return false;

@@ -39,7 +39,6 @@
 #include "pg/ddl/options/servers.h"
 #include "pg/outside/attach.h"
 #include "pg/server/columns.h"
-#include "pg/server/embedded.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
@@ -420,7 +419,6 @@ bifang_enter_table(const BifangOptions *o, BifangLakeTable *row, const char *met
 	bifang_size_record(row->id, t);
 	bifang_created_record(row->id);
 	CommandCounterIncrement();
-	bifang_warn_of_embedded(t->location.found);
 	if (!marks)
 		return;
 	ours = bifang_mark_ours(t->metadata->uuid, row->ns, row->name);

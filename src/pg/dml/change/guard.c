@@ -38,6 +38,7 @@
 #include "pg/dml/change/displaced_rows.h"
 #include "pg/dml/change/rollback.h"
 #include "pg/scan/read/taken.h"
+#include "pg/server/embedded.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -324,6 +325,8 @@ bifang_guard_log(PG_FUNCTION_ARGS)
 		bifang_ownership_follow_rename(&row, name);
 	new_path = metadata_of(data, data->tg_newtuple);
 	previous = column_of(data, data->tg_newtuple, "previous_metadata_location");
+	if (new_path != NULL)
+		bifang_embedded_take_in(bifang_table_directory(new_path));
 	/* Engines say what they build on; who sets the pointer by hand means it. */
 	if (row.metadata_location != NULL && new_path != NULL && previous != NULL &&
 		strcmp(previous, column_of(data, data->tg_trigtuple, "metadata_location")) == 0)

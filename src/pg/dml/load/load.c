@@ -21,7 +21,7 @@
 #include "pg/dml/hooks.h"
 #include "pg/dml/keys/load.h"
 #include "pg/dml/load/files.h"
-#include "pg/server/backup.h"
+#include "pg/server/embedded.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
@@ -72,12 +72,6 @@ location_of(const BfIceTable *t)
 	return bf_ice_is_local_copy(t->metadata) ? t->location.shared : t->location.found;
 }
 
-static bool
-is_in_data_directory(const char *dir)
-{
-	return !bf_is_uri(dir) && bifang_in_data_directory(dir);
-}
-
 /* The directory's owner removes the data files that it does not know, and it knows no load of a
  * copy of its database. Another engine's table has no such owner. */
 static bool
@@ -89,18 +83,18 @@ keeps_loaded_files(const BfIceTable *t)
 				BIFANG_OWNER_NONE);
 }
 
-/* Standbys and backups have the rows of the log. Loaded rows need both the data files and the load
- * file, which for an outside catalog lies in the server's own warehouse. */
+/* A load's files lie in the table's own directory, also for an outside catalog. WAL has them only
+ * if that is embedded. Any other in the data directory is about to move (maintain/gc/embed.h). */
 static bool
 takes_loads(const BifangTable *t)
 {
 	const BifangOptions *o = &t->options;
+	const char *dir = t->ice->location.found;
 
 	if (o->direct_load == BF_DIRECT_OFF || location_of(t->ice) == NULL)
 		return false;
-	if (o->direct_load != BF_DIRECT_ON &&
-		(asks_for_wal(o) || is_in_data_directory(location_of(t->ice)) ||
-		 is_in_data_directory(t->ice->location.found)))
+	if (!bifang_is_embedded(dir) &&
+		(bifang_in_data_directory(dir) || (o->direct_load != BF_DIRECT_ON && asks_for_wal(o))))
 		return false;
 	return keeps_loaded_files(t->ice);
 }
@@ -175,7 +169,6 @@ record(Load *l)
 	BIFANG_CALL(bf_ice_loaded_write, a, t, ledger->offload_path, l->files, l->n_files,
 				bifang_host()->now_us(bifang_host()) / 1000);
 	bifang_arena_free(a);
-	bifang_backup_wait(ledger->offload_path);
 	l->load.ledger_id = ledger->id;
 	if (l->spec.keys != BIFANG_KEYS_NONE)
 		bifang_keys_load(&l->spec, ledger);

@@ -16,6 +16,7 @@
 
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/ownership.h"
+#include "pg/maintain/gc/embed.h"
 #include "pg/maintain/gc/internal.h"
 #include "pg/catalog/tables/archive.h"
 #include "pg/catalog/tables/walls.h"
@@ -252,6 +253,7 @@ bifang_remove_garbage(PG_FUNCTION_ARGS)
 	bifang_archive_forget_tables();
 	bifang_sweep_records_forget();
 	bifang_catalog_forget_jobs();
+	bifang_tables_embed(false);
 	/* Whoever waits for no reader may be erasing rows. The cache cannot tell which file had them.
 	 */
 	if (run.removed_objects && bifang_garbage_grace_s == 0 && MyBackendType != B_BG_WORKER)

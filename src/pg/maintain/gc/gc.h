@@ -59,4 +59,7 @@ extern void bifang_unmarked_ledgers(const char *live_dir, BifangLeftVisit visit,
  * It has only a directory, a store and a uuid. */
 extern BfIceTable *bifang_table_without_metadata(const BifangLakeTable *row);
 
+/* A directory that its table has left becomes garbage. */
+extern void bifang_purge_directory(const char *table_uuid, const char *dir);
+
 #endif

@@ -24,6 +24,7 @@
 #include "pg/catalog/store/access.h"
 #include "pg/maintain/gc/internal.h"
 #include "pg/maintain/gc/places.h"
+#include "pg/server/embedded.h"
 #include "pg/server/encoding.h"
 #include "pg/server/lists.h"
 #include "pg/table/owner/owner.h"
@@ -173,13 +174,15 @@ look_at_dropped(Look *l)
 			look_at_ledgers(l, psprintf("%s/%s", root, name));
 }
 
-/* The embedded one, and each of the servers' once. */
+/* The embedded one, that of earlier releases, and each of the servers' once. */
 static void
 look_at_warehouses(Look *l)
 {
-	List *seen = list_make1(makeString(psprintf("%s/" BF_EMBEDDED_WAREHOUSE, DataDir)));
+	List *seen = list_make2(makeString(pstrdup(bifang_embedded_root())),
+							makeString(bifang_embedded_former_root()));
 
-	look_at_tables(l, strVal(linitial(seen)), 1);
+	bifang_foreach (String, dir, seen)
+		look_at_tables(l, strVal(dir), 1);
 	bifang_foreach_oid (server, bifang_servers())
 	{
 		BifangOptions o;

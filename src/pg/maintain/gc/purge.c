@@ -59,6 +59,13 @@ queue_parts(const char *dir, TimestampTz dropped_at)
 }
 
 void
+bifang_purge_directory(const char *table_uuid, const char *dir)
+{
+	bifang_witness_purge(table_uuid, dir);
+	queue_parts(dir, GetCurrentTimestamp());
+}
+
+void
 bifang_purge_table(const BifangLakeTable *row, const BfIceTable *t, TimestampTz dropped_at)
 {
 	const char *root = bifang_table_offload_root(t);

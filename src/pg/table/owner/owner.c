@@ -8,6 +8,7 @@
 #include "lake/maintain/directories.h"
 #include "lake/maintain/owner_markers.h"
 #include "pg/catalog/identity.h"
+#include "pg/server/embedded.h"
 #include "pg/server/host.h"
 #include "pg/server/storage/storage.h"
 #include "pg/table/owner/lease.h"
@@ -15,16 +16,22 @@
 bool
 bifang_owner_was_here(const BifangMark *m, const char *dir)
 {
-	return strcmp(m->origin, bifang_catalog_origin()) == 0 &&
-		   ((!bf_is_uri(dir) && bifang_in_data_directory(dir)) ||
-			bifang_lease_is_held(m->identity, dir));
+	return bifang_is_embedded(dir) || (strcmp(m->origin, bifang_catalog_origin()) == 0 &&
+									   ((!bf_is_uri(dir) && bifang_in_data_directory(dir)) ||
+										bifang_lease_is_held(m->identity, dir)));
 }
 
 BifangOwner
 bifang_owner_by(const BifangMark *m, const char *dir, const char *table_uuid)
 {
-	if ((table_uuid != NULL && strcmp(m->uuid, table_uuid) != 0) ||
-		strcmp(m->origin, bifang_catalog_origin()) != 0)
+	if (table_uuid != NULL && strcmp(m->uuid, table_uuid) != 0)
+		return BIFANG_OWNER_OTHER;
+	if (bifang_is_embedded(dir))
+		return strcmp(m->catalog_id, bifang_catalog_id()) == 0 ||
+					   bifang_embedded_is_stored(psprintf("%s/" BF_OWNER_FILE, dir))
+				   ? BIFANG_OWNER_OURS
+				   : BIFANG_OWNER_FORMER;
+	if (strcmp(m->origin, bifang_catalog_origin()) != 0)
 		return BIFANG_OWNER_OTHER;
 	if (m->catalog_id[0] != '\0' && strcmp(m->catalog_id, bifang_catalog_id()) != 0)
 		return BIFANG_OWNER_FORMER;

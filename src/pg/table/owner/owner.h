@@ -6,7 +6,7 @@
  * holds the lease which the mark names (lease.h). A directory
  * inside of the data directory was copied along with it, so that this doesn't matter there. A
  * catalog that was made anew in the same database has another id: what the dropped one had is not
- * its own.
+ * its own. A directory of the embedded warehouse belongs to the database that has its rows.
  *
  * What is not ours and should be is taken over by bifang.adopt() (pg/admin/recovery/adopt.c), on
  * purpose.

@@ -13,6 +13,7 @@
 #include "iceberg/table/private.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/tables/last_file.h"
+#include "pg/server/embedded.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
@@ -132,7 +133,7 @@ bifang_is_guest(BfStore *store, const BifangLakeTable *row)
 	const char *dir = bifang_table_directory(row->metadata_location);
 	BifangMark m;
 
-	if ((bf_is_uri(dir) && store == NULL) || bifang_mark_read(store, dir, &m) != BIFANG_MARK_READ ||
+	if (bifang_is_embedded(dir) || (bf_is_uri(dir) && store == NULL) || bifang_mark_read(store, dir, &m) != BIFANG_MARK_READ ||
 		bifang_owner_has_released(store, dir, &m))
 		return false;
 	if (bifang_owner_is_in_cluster(m.origin))

@@ -185,7 +185,7 @@ is(sql(q{SELECT * FROM bifang.check('k'); INSERT INTO k } . rows(8001, 17000) . 
 # ---- which tables
 
 sql('CREATE SERVER embedded FOREIGN DATA WRAPPER bifang_fdw');
-for my $case ([ 'embedded', q{}, 0 ], [ 'embedded', q{direct_load 'true'}, 1 ], [ 'lake', q{direct_load 'false'}, 0 ], [ 'lake', q{log_storage 'wal'}, 0 ],
+for my $case ([ 'embedded', q{}, 1 ], [ 'embedded', q{log_storage 'wal'}, 1 ], [ 'lake', q{direct_load 'false'}, 0 ], [ 'lake', q{log_storage 'wal'}, 0 ],
 	[ 'lake', q{log_storage 'wal', direct_load 'true'}, 1 ])
 {
 	my $t = 'r' . ++$round;

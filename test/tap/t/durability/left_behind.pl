@@ -97,7 +97,7 @@ $node->psql('postgres', q{
 is(found('t'), 'nothing', 'an abort after a PREPARE that failed cleans up');
 
 # Metadata of a lake commit that is rolled back goes with it, by itself or with its savepoint.
-sub metadata_files { return scalar(() = glob($node->data_dir . '/bifang/lake/*/metadata/*.metadata.json')); }
+sub metadata_files { return scalar(() = glob($node->data_dir . '/base/*/pgsql_tmp.bifang/*/metadata/*.metadata.json')); }
 my $files = metadata_files();
 sql("BEGIN; SELECT add(5); SELECT bifang.commit('t'); ROLLBACK");
 is(metadata_files(), $files, 'metadata of a commit that is rolled back goes');

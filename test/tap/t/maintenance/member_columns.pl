@@ -23,7 +23,7 @@ my $all = 'doc.n:integer doc.o.s:string';
 
 is(flushed('a', "CREATE FOREIGN TABLE a (id int, doc jsonb) SERVER lake; INSERT INTO a $rows"), $all, 'a flush writes members');
 sql("CREATE FOREIGN TABLE loaded (id int, doc jsonb) SERVER lake OPTIONS (direct_load 'true'); SET bifang.direct_load_rows = 4096; INSERT INTO loaded " . rows(10000));
-my ($loaded) = glob $node->data_dir . '/bifang/lake/*/_bifang/*.parquet';
+my ($loaded) = glob $node->data_dir . '/base/*/pgsql_tmp.bifang/*/_bifang/*.parquet';
 is(members_in("bifang.parquet_metadata('$loaded')"), $all, '... and so does a direct load');
 is(flushed('few', 'CREATE FOREIGN TABLE few (id int, doc jsonb) SERVER lake; INSERT INTO few ' . rows(199)), '', 'a small file has none');
 is(flushed('texts', "CREATE FOREIGN TABLE texts (id int, doc text) SERVER lake; INSERT INTO texts $rows"), '', 'a text column has none');

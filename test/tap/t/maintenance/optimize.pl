@@ -13,7 +13,7 @@ my $same = '0 lost, 0 invented; 0 lost, 0 invented';
 sub sql { return $node->safe_psql('postgres', $_[0]); }
 sub both { return "INSERT INTO t SELECT $_[0], g FROM generate_series(1, $_[1]) g; INSERT INTO twin SELECT $_[0], g FROM generate_series(1, $_[1]) g;"
 	. "INSERT INTO p SELECT g, g % 10 FROM generate_series(1, $_[1]) g; INSERT INTO ptwin SELECT g, g % 10 FROM generate_series(1, $_[1]) g;"; }
-sub files { my @all = glob($node->data_dir . '/bifang/lake/*/data/bifang-*'); return @all; }
+sub files { my @all = glob($node->data_dir . '/base/*/pgsql_tmp.bifang/*/data/bifang-*'); return @all; }
 sub named { return sql("SELECT count(*) FROM unnest('{t,p}'::regclass[]) r, bifang.files(r) f WHERE f.format = 'parquet'"); }
 # Twice: what is found waits for who may still read it.
 sub sweep { sql('SELECT bifang.remove_garbage()') for 1 .. 2; return; }

@@ -85,7 +85,7 @@ sql("$move $expire $sweep ALTER SERVER lake OPTIONS (log_storage 'files'); INSER
 truncate $_, 0 for glob($node->data_dir . '/bifang/live/*/*/*.log');
 sql("SELECT bifang.repair('t'); $add DELETE FROM t WHERE w = 3; DELETE FROM twin WHERE w = 3; $move $expire $sweep");
 is(states() . ' ' . lying(), 't 0 0 1', 'a repaired ledger is released');
-is(join('', glob($node->data_dir . '/bifang/lake/*/metadata/*.puffin')), '', 'no vector of a ledger is left');
+is(join('', glob($node->data_dir . '/base/*/pgsql_tmp.bifang/*/metadata/*.puffin')), '', 'no vector of a ledger is left');
 is(differences($node), $same, 'all other rows');
 
 # Data and delete files of another engine, in a directory that is ours.

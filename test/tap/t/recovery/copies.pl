@@ -43,7 +43,7 @@ sub files
 
 sql('postgres', qq{CREATE SERVER disk FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse '$directory');
 	CREATE TABLE heap (id int, v int); SET bifang.default_server = lake; CREATE TABLE stored (id int PRIMARY KEY, v int) USING bifang;
-	CREATE SERVER inside FOREIGN DATA WRAPPER bifang_fdw; CREATE TABLE embedded (id int PRIMARY KEY, v int) USING bifang WITH (server = 'inside', direct_load = 'true');
+	CREATE SERVER inside FOREIGN DATA WRAPPER bifang_fdw; CREATE TABLE embedded (id int PRIMARY KEY, v int) USING bifang WITH (server = 'inside');
 	SET bifang.default_server = disk; CREATE TABLE plain (id int, v int) USING bifang; CREATE TABLE keyed (id int PRIMARY KEY, v int) USING bifang});
 
 # Rows in each tier, with published and pending deletes.
@@ -61,7 +61,6 @@ change('copy', q{ALTER TABLE @ ADD note text DEFAULT 'new'; CREATE INDEX ON @ (v
 are_whole('copy', 'the tables of a copy get a column');
 change('copy', 'UPDATE @ SET v = -v WHERE id % 3 = 0');
 like(($node->psql('copy', "INSERT INTO $_ VALUES (2, 2)"))[2], qr/duplicate[ ]key/x, qq{the key of $_ covers the original's files}) for qw(keyed embedded);
-is(scalar(() = glob $node->data_dir . '/bifang/lake/*/_table'), 2, 'an embedded table has one more directory, and none of the rollback');
 sql('template1', 'CREATE DATABASE second TEMPLATE copy');
 change('second', 'ALTER TABLE @ ALTER v TYPE text');
 age('second');
@@ -93,13 +92,4 @@ is_deeply([ keys %{ files(qr/_copies.*[.](?:parquet|bfo)\z/x) } ], [], 'the rows
 on_each('copy', 'DROP FOREIGN TABLE @');
 sql('copy', 'SELECT bifang.remove_garbage();' x 3);
 is_deeply([ keys %{ files(qr/plain|keyed|stored/x) } ], [], 'dropped tables leave no file');
-
-my $server = 'CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw;';
-sql('copy', "CREATE DATABASE $_") for qw(lost heir);
-sql('lost', "$server CREATE TABLE e USING bifang AS SELECT 1 AS v; SELECT bifang.flush('e')");
-sql('copy', 'CREATE DATABASE trial TEMPLATE lost');
-sql('trial', q{UPDATE e SET v = 2; SELECT bifang.flush('e')});
-sql('heir', "DROP DATABASE trial; DROP DATABASE lost; $server");
-like(sql('heir', 'SELECT * FROM bifang.leftovers()'), qr{/lake/[+]}x, q{a dropped copy's embedded directory is listed});
-is(sql('heir', q{SELECT FROM bifang.recover('lake'); IMPORT FOREIGN SCHEMA public FROM SERVER lake INTO public; TABLE e}), 1, 'a recovery prefers the original to it');
 done_testing();

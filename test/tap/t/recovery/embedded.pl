@@ -1,178 +1,221 @@
-# An embedded warehouse beside a standby or a WAL archive is reported, and bifang.move_to_warehouse() ends the danger.
+# The files of an embedded warehouse are rows, and its directory is a cache. Copies of the database need no step of ours.
 use strict;
 use warnings;
+use File::Find;
 use File::Path qw(remove_tree);
 use PostgreSQL::Test::Cluster;
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
-use Mirrors qw(allow_mirrors);
-use Peer;
-use RestCatalog;
-use StorePeer qw(start_store);
+use Load;
 
-my ($brokers, $store, $shared) = (start_peer(), start_store(), PostgreSQL::Test::Utils::tempdir());
-my $catalog = RestCatalog->new(PostgreSQL::Test::Utils::tempdir());
-my $node = PostgreSQL::Test::Cluster->new('primary');
+my $primary = new_lake('primary', init => [ allows_streaming => 1 ], wal_keep_size => '1GB', wal_log_hints => 'on', fsync => 'off',
+	client_min_messages => 'warning', 'bifang.garbage_grace' => 0, 'bifang.worker_garbage_interval' => 1, 'bifang.direct_load_rows' => 500);
+my @tables = qw(plain keyed);
+my $database = 'postgres';
 
-$node->init(allows_streaming => 1);
-allow_mirrors($node);
-$node->append_conf('postgresql.conf', "client_min_messages = warning");
-$node->start;
-peer('create orders 1');
+sub sql { my ($node, $text) = @_; return $node->safe_psql($database, $text) }
+sub on_each { my ($node, $text) = @_; return sql($node, join ';', map { $text =~ s/@/$_/gr } @tables) }
+sub change { my ($node, $text) = @_; return sql($node, join ';', 'BEGIN', (map { $text =~ s/@/$_/gr } @tables, 'heap'), 'COMMIT') }
+sub cache { my ($node) = @_; return $node->data_dir . '/base/' . sql($node, 'SELECT oid FROM pg_database WHERE datname = current_database()') . '/pgsql_tmp.bifang' }
+sub stored { my ($node) = @_; return sql($node, 'SELECT DISTINCT path FROM bifang.stored_file ORDER BY 1') }
 
-sub sql
+sub cached
 {
-	my ($statements) = @_;
+	my ($node) = @_;
+	my ($dir, @files) = cache($node);
 
-	return $node->safe_psql('postgres', $statements);
+	find(sub { push @files, substr $File::Find::name, length($dir) + 1 if -f && $_ ne '_committed' }, $dir) if -d $dir;
+	return join "\n", sort @files;
 }
 
-sub messages
+sub are_whole
 {
-	my ($statements) = @_;
+	my ($node, $name, $settings) = @_;
+	my $rows = ($settings // q{}) . 'SELECT count(*), sum(hashtext(r::text)) FROM @ r';
 
-	return (outcome($node, $statements))[2];
+	return is(on_each($node, $rows), join("\n", (sql($node, $rows =~ s/@/heap/r)) x @tables), $name);
 }
 
-# What the four places say of the server lake. Of a text with the right hint, only the danger's last words are kept.
-sub reports
-{
-	my @texts = (
-		messages(q{BEGIN; SET ROLE plain; CREATE TABLE new (i int) USING bifang WITH (server = 'lake'); ROLLBACK}),
-		messages(q{SELECT bifang.check_server('lake')}),
-		sql(q{SELECT what FROM bifang.check('keyed') WHERE severity = 'warning'}),
-		sql(q{SELECT problem FROM bifang.lag WHERE table_name = 'keyed' AND alert = 'embedded'}));
+# Leaves rows in Parquet, a direct load, an offload file and the log, with published and pending deletes.
+my $next = 0;
 
-	return [ map { s/.*embedded[ ]warehouse.*cluster's[ ]([\w ]+).*move_to_warehouse.*/$1/srx } @texts ];
+sub fill
+{
+	my ($node) = @_;
+	my $insert = sub { $next += $_[0]; change($node, "INSERT INTO @ SELECT g, md5(g::text) FROM generate_series($next - $_[0] + 1, $next) g") };
+
+	$insert->(300);
+	on_each($node, q{SELECT bifang.flush('@')});
+	$insert->(100);
+	change($node, "DELETE FROM @ WHERE id % 7 = $next % 5");
+	on_each($node, q{SELECT bifang.roll('@'); SELECT bifang.offload('@'); SELECT bifang.commit('@')});
+	$insert->(20000);
+	$insert->(10);
+	return change($node, "UPDATE @ SET v = 'new' WHERE id % 101 = $next % 97");
 }
 
-sql(<<~"SQL");
-	CREATE EXTENSION bifang_fdw;
-	CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw OPTIONS (worker 'off');
-	CREATE ROLE plain;
-	GRANT USAGE ON FOREIGN SERVER lake TO plain;
-	GRANT CREATE ON SCHEMA public TO plain;
+sub age
+{
+	my ($node) = @_;
 
-	CREATE TABLE keyed (gone int, id int PRIMARY KEY, v int, tags text[], twice int GENERATED ALWAYS AS (2 * id) STORED)
-		USING bifang WITH (partition_by = 'bucket(2, id)');
-	ALTER TABLE keyed DROP gone;
-	INSERT INTO keyed SELECT g, g, ARRAY[g::text] FROM generate_series(1, 70000) g;
-	SELECT bifang.flush('keyed');
-	SELECT bifang.set_sort_order('keyed', 'v DESC'), bifang.set_property('keyed', 'colour', 'red'), bifang.set_property('keyed', 'format-version', '3');
-	UPDATE keyed SET v = 0 WHERE id <= 10;
-	DELETE FROM keyed WHERE id = 11;
-	CREATE VIEW total AS SELECT count(*) FROM keyed;
-	GRANT SELECT ON keyed TO plain;
-	CREATE FOREIGN TABLE narrow (id int) SERVER lake OPTIONS (table 'keyed');
+	on_each($node, q{SELECT bifang.flush('@'); SELECT bifang.optimize('@', rewrite => 'all'); SELECT bifang.expire('@', '0', 1)});
+	return sql($node, 'SELECT bifang.remove_garbage();' x 3);
+}
 
-	CREATE FOREIGN TABLE renamed (i int) SERVER lake OPTIONS (log_storage 'files');
-	INSERT INTO renamed VALUES (1);
-	ALTER TABLE renamed RENAME TO former;
-	ALTER TABLE former OWNER TO plain;
-	CREATE FOREIGN TABLE renamed (i int) SERVER lake;
-	INSERT INTO renamed VALUES (2);
-	CREATE TABLE empty (i int) USING bifang;
+sub goes_on
+{
+	my ($node, $name) = @_;
 
-	CREATE TABLE fed (id int) USING bifang;
-	CREATE SERVER bus FOREIGN DATA WRAPPER bifang_fdw OPTIONS (format 'kafka', brokers '$brokers');
-	CREATE FOREIGN TABLE topic (value text, key text) SERVER bus OPTIONS (topic 'orders');
-	CREATE FOREIGN TABLE feed () INHERITS (fed) SERVER bus OPTIONS (topic 'orders', value 'json', feeds_parent 'true', bad_records 'skip');
-	INSERT INTO topic VALUES ('{"id": 1}', NULL), ('no JSON', 'k'), (repeat('long ', 9999), NULL);
-	SELECT bifang.ingest('fed');
-	INSERT INTO topic VALUES ('{"id": 2}');
+	are_whole($node, "$name has the rows");
+	like(($node->psql($database, 'INSERT INTO keyed VALUES (2)'))[2], qr/duplicate[ ]key/x, '... and the key');
+	fill($node);
+	age($node);
+	is(cached($node), stored($node), '... its cache equals its rows after garbage removal');
+	remove_tree(cache($node));
+	are_whole($node, '... and the rows are enough');
+	return is(sql($node, q{SELECT * FROM bifang.check(); SELECT problem FROM bifang.lag WHERE problem IS NOT NULL}), q{}, '... and nothing is reported');
+}
 
-	CREATE SCHEMA app;
-	CREATE TABLE app.orders (id int PRIMARY KEY, v int);
-	INSERT INTO app.orders VALUES (1, 1), (2, 2);
-	SELECT bifang.mirror_schema('app', 'copy', server => 'lake');
-	SELECT bifang.ingest_schema('copy');
-
-	CREATE SERVER far FOREIGN DATA WRAPPER bifang_fdw OPTIONS (catalog 'rest', catalog_uri '${\ $catalog->url }', worker 'off');
-	CREATE TABLE outside (id int PRIMARY KEY, v int) USING bifang WITH (server = 'far');
-	INSERT INTO outside VALUES (1, 1), (2, 2);
+sql($primary, <<~'SQL');
+	CREATE TABLE heap (id int, v text);
+	CREATE TABLE plain (id int, v text) USING bifang WITH (partition_by = 'bucket(3, id)');
+	CREATE TABLE keyed (id int PRIMARY KEY, v text) USING bifang;
 	SQL
+fill($primary);
 
-# ---- the reports ----
+# ---- the cache ----
 
-is_deeply(reports(), [ ('') x 4 ], 'a single server gets no report, also with a logical slot');
-sql(q{SELECT pg_create_physical_replication_slot('absent')});
-is_deeply(reports(), [ ('standby') x 4 ], 'a standby that is down counts by its slot');
-sql(q{SELECT pg_drop_replication_slot('absent')});
-$node->append_conf('postgresql.conf', "archive_mode = on\narchive_command = 'true'");
-$node->restart;
-is_deeply(reports(), [ ('WAL archive') x 4 ], 'an archive is reported');
+is(cached($primary), stored($primary), 'each file has rows');
+like(stored($primary), qr/[.]load[.]avro$/mx, 'a large INSERT is a direct load');
+my %readers = (
+	'the backend' => 'SET bifang.threads = off;',
+	threads => 'SET bifang.thread_rows_min = 1; SET bifang.cores = 4; SET max_parallel_workers_per_gather = 4;',
+	'parallel workers' => 'SET bifang.threads = off; SET parallel_setup_cost = 0; SET parallel_tuple_cost = 0; SET min_parallel_table_scan_size = 0; SET parallel_leader_participation = off;',
+	'a read-only transaction' => 'SET default_transaction_read_only = on; SET default_transaction_isolation = serializable;');
+for my $reader (sort keys %readers)
+{
+	remove_tree(cache($primary));
+	are_whole($primary, "a miss is filled for $reader", $readers{$reader});
+}
+
+my $session = start_script($primary, "$readers{threads} SELECT count(*), max(v) FROM plain;\n\\! rm -r " . cache($primary) . "\nSELECT count(*), max(v) FROM plain;");
+my $counted = sql($primary, 'SELECT count(*), max(v) FROM heap');
+is_deeply([ finish_script($session) ], [ "$counted\n$counted\n", q{} ], 'so it is for a session that knows the files');
+
+my ($parquet) = grep { /^\w+.data.*parquet$/x } split /\n/x, cached($primary);
+append_to_file(cache($primary) . "/$parquet", 'damage');
+like(($primary->psql($database, 'SELECT max(v) FROM plain; SELECT max(v) FROM keyed'))[2], qr/HINT:.*cached[ ]copy/x, 'a damaged file says how it is mended');
+remove_tree(cache($primary));
+
+my $before = stored($primary);
+sql($primary, q{BEGIN; SELECT bifang.flush('plain'); CREATE TABLE undone USING bifang AS TABLE heap; ROLLBACK});
+is(stored($primary), $before, 'a rollback stores nothing');
+sql($primary, q{BEGIN; SAVEPOINT s; SELECT bifang.flush('plain'); ROLLBACK TO s; SELECT bifang.flush('plain'); SAVEPOINT t; SELECT bifang.flush('keyed'); RELEASE t; COMMIT});
+sql($primary, q{BEGIN; CREATE TABLE prepared USING bifang AS TABLE heap; PREPARE TRANSACTION 'p'});
+$primary->stop('immediate');
+remove_tree(glob $primary->data_dir . '/base/*/pgsql_tmp.bifang');
+$primary->start;
+is(sql($primary, q{COMMIT PREPARED 'p'; SELECT count(*) FROM (TABLE heap EXCEPT TABLE prepared) d; DROP TABLE prepared}), 0, 'a prepared transaction has stored its files');
+are_whole($primary, 'so have savepoints');
+
+my $robbed = start_script($primary, "BEGIN; CREATE TABLE robbed (i int) USING bifang;\n\\! rm -r " . cache($primary) . "\nCOMMIT;");
+like((finish_script($robbed))[1], qr/removed[ ]before[ ]its[ ]transaction[ ]ended/x, 'no transaction commits a file that it cannot store');
+
+sql($primary, 'SELECT bifang.remove_garbage()') for 1 .. 3;
+age($primary);
+remove_tree(cache($primary));
+sql($primary, 'CREATE TABLE gone USING bifang AS TABLE heap; SELECT bifang.flush($$gone$$)');
+my $directories = q{SELECT count(DISTINCT split_part(path, '/', 1)) FROM bifang.stored_file};
+my $with_gone = sql($primary, $directories);
+sql($primary, 'DROP TABLE gone');
+remove_tree(cache($primary));
+sql($primary, 'SELECT bifang.remove_garbage()') for 1 .. 3;
+is(sql($primary, $directories), $with_gone - 1, 'the rows of a dropped table go, also if none of its files is cached');
+
+# ---- a template ----
+
+fill($primary);
+$primary->safe_psql('template1', 'CREATE DATABASE tenant TEMPLATE postgres');
+$before = cached($primary);
+$database = 'tenant';
+goes_on($primary, 'a copy of a template');
+my $of_tenant = cache($primary);
+$database = 'postgres';
+is(cached($primary), $before, q{the template's files are as they were});
+sql($primary, 'DROP DATABASE tenant');
+ok(!-e $of_tenant, 'DROP DATABASE removes the cache');
+
+# ---- a base backup under load, and a failover ----
+
+my $now = 'SELECT pg_current_wal_insert_lsn()';
+my $load = start_load($primary);
+await_load($primary, 1);
+my $begin = sql($primary, $now);
+$primary->backup('base');
+my $end = sql($primary, $now);
+await_load($primary, 1);
+my $journal = stop_load($primary, $load);
+is(join(q{ }, glob $primary->backup_dir . '/base/base/*/pgsql_tmp*'), q{}, 'a base backup has no cache');
+
+my $restored = PostgreSQL::Test::Cluster->new('restored');
+$restored->init_from_backup($primary, 'base');
+$restored->start;
+is(against_journal($restored, $journal, $begin, $end) . troubles($restored), '0|0|0', 'a base backup under load is exact');
+$restored->stop;
 
 my $standby = PostgreSQL::Test::Cluster->new('standby');
-$node->backup('base');
-$standby->init_from_backup($node, 'base', has_streaming => 1);
+$standby->init_from_backup($primary, 'base', has_streaming => 1);
 $standby->start;
-$node->wait_for_catchup($standby);
-is_deeply(reports(), [ ('standby') x 4 ], 'so is a standby without a slot');
+$primary->wait_for_catchup($standby);
+are_whole($standby, 'a standby reads the tables');
+age($primary);
+fill($primary);
+$primary->wait_for_catchup($standby);
+are_whole($standby, '... and follows their changes');
+my $has_only_stored = sub { my %is_stored = map { $_ => 1 } split /\n/x, stored($standby); return !grep { !$is_stored{$_} } split /\n/x, cached($standby) };
+for (1 .. 10 * $PostgreSQL::Test::Utils::timeout_default) { last if $has_only_stored->(); Time::HiRes::sleep(0.1) }
+ok($has_only_stored->(), '... and forgets the files that the primary has removed');
 
-# ---- the move ----
+# Both go on, and give the same names to different offload files.
+$standby->promote;
+is(against_journal($standby, $journal), '0|0|0', 'a promoted standby is exact');
+fill($primary);
+$primary->stop;
+goes_on($standby, 'it');
+fill($standby);
 
-my @tables = qw(renamed former keyed empty fed copy.orders);
-my $contents = join ';', map { "SELECT '$_', count(*), sum(hashtext(t::text)) FROM $_ t" } @tables, qw(total narrow outside), 'ONLY fed';
-my $move = "SELECT sum(bifang.move_to_warehouse(t)) FROM unnest('{${\ join ',', @tables }}'::regclass[]) t";
-my $definition = <<~'SQL';
-	SELECT m -> 'format-version', m -> 'schemas', m -> 'partition-specs', m -> 'sort-orders', m -> 'default-sort-order-id', m #> '{properties,colour}'
-	FROM bifang.tables, CAST(pg_read_file(replace(metadata_location, 'file://', '')) AS jsonb) m WHERE foreign_table = 'keyed'::regclass
-	SQL
-my ($rows, $defined) = (sql($contents), sql($definition));
-
-like(messages($move), qr/WARNING.*option[ ]"warehouse"/sx, 'a move without a new warehouse says what is missing');
-sql("ALTER SERVER lake OPTIONS (ADD warehouse '$shared/lake'); ALTER SERVER far OPTIONS (ADD warehouse '$shared/far')");
-like(messages(q{SET ROLE plain; SELECT bifang.move_to_warehouse('keyed')}), qr/must be owner/, 'another role cannot move a table');
-like(messages(q{SELECT bifang.move_to_warehouse('narrow')}), qr/read-only second name/, 'nor does a second name');
-is(sql("BEGIN; ALTER SERVER lake OPTIONS (SET warehouse '$shared/undone'); $move; ROLLBACK; $contents"), "6\n$rows", 'a move can be rolled back');
-
-my ($reader, $writer) = (open_session($node), open_session($node));
-said($reader, 'BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1');
-said($writer, 'UPDATE keyed SET v = v WHERE id = 20');
-is(sql("$move; $move; $contents"), "6\n0\n$rows", 'the tables move once, and keep their rows');
-is(sql($definition), $defined, 'and their definitions');
-is(said($reader, 'TABLE total; COMMIT'), '69999', 'an older snapshot still has the rows');
-like(said($writer, 'INSERT INTO keyed VALUES (20)'), qr/duplicate key/, 'the key holds, also for a session that knew the old table');
-is(sql('SET ROLE plain; SELECT count(*) FROM keyed'), '69999', 'privileges stay');
-is(sql(q{SELECT key, encode(substr(value, 1, 7), 'escape'), length(value) FROM bifang.bad_records ORDER BY 3}), "\\x6b|no JSON|7\n|long lo|49995",
-	'bad records stay, with their keys and values');
-is(sql('BEGIN; INSERT INTO former VALUES (3); SELECT sum(i) FROM former; ROLLBACK; TABLE renamed'), "4\n2", 'a moved table keeps its writer');
-is_deeply(reports(), [ ('') x 4 ], 'the reports have ended');
-
-like(messages(q{SELECT bifang.move_to_warehouse('outside')}), qr/HINT.*bifang[.]flush/x, 'an outside catalog must have all rows first');
-sql(q{SELECT bifang.flush('outside'); SELECT bifang.sync('outside')});
-is(sql(q{SELECT bifang.move_to_warehouse('outside')}), '1', 'then the local copy moves');
-
-$node->wait_for_catchup($standby);
-remove_tree($standby->data_dir . '/bifang/lake');
-is($standby->safe_psql('postgres', $contents), $rows, 'the standby reads all tables');
+my $configuration = slurp_file($primary->data_dir . '/postgresql.conf');
+system_or_bail('cp', '-a', glob($primary->data_dir . '/base/*/pgsql_tmp.bifang'), $primary->basedir . '/stale');
+command_ok([ 'pg_rewind', '--no-sync', '-D', $primary->data_dir, '--source-server', $standby->connstr('postgres') ], 'the old primary is rewound');
+system_or_bail('cp', '-aT', $primary->basedir . '/stale', $primary->data_dir . substr cache($standby), length $standby->data_dir);
+$primary->append_conf('postgresql.conf', $configuration);
+$primary->enable_streaming($standby);
+$primary->start;
+$standby->wait_for_catchup($primary);
+is(cached($primary), q{}, 'a server that starts as a standby discards a stale cache');
 $standby->stop;
+$primary->promote;
+goes_on($primary, 'the rewound server');
 
-sql(<<~"SQL");
-	ALTER SERVER lake OPTIONS (SET warehouse 's3://bucket/lake', ADD s3_endpoint '$store', ADD s3_region 'us-east-1');
-	CREATE USER MAPPING FOR PUBLIC SERVER lake OPTIONS (s3_access_key_id 'key', s3_secret_access_key 'secret');
-	$move;
-	SQL
-$node->poll_query_until('postgres', <<~'SQL', "SET\nt") or fail('garbage is left');
-	SET bifang.garbage_grace = 0;
-	SELECT bifang.remove_garbage() = 0 AND NOT EXISTS (SELECT FROM bifang.garbage)
-	SQL
-is_deeply([ glob $node->data_dir . "/bifang/lake/*/*data $shared/lake/*/*/*data" ], [], 'the old files become garbage');
-$node->stop('immediate');
-$node->start;
-is(sql($contents), $rows, 'the tables are in a store');
+# ---- a moved data directory ----
 
-sql(<<~'SQL');
-	UPDATE app.orders SET v = 5 WHERE id = 1;
-	SELECT bifang.ingest_schema('copy');
-	SELECT bifang.ingest('fed');
-	INSERT INTO outside VALUES (1, 5) ON CONFLICT (id) DO UPDATE SET v = excluded.v;
-	SELECT bifang.flush('outside');
-	SELECT bifang.sync('outside');
-	SQL
-is(sql('TABLE copy.orders ORDER BY 1'), "1|5\n2|2", 'the mirror goes on');
-is(sql('TABLE ONLY fed ORDER BY 1'), "1\n2", 'the feed goes on at its offset');
-is(sql('TABLE outside ORDER BY 1'), "1|5\n2|2", 'the outside table takes an upsert');
-is(sql(q{SELECT * FROM bifang.check() WHERE severity <> 'notice'}), '', 'all tables are consistent');
+$primary->stop;
+$primary->backup_fs_cold('cold');
+my $moved = PostgreSQL::Test::Cluster->new('moved');
+$moved->init_from_backup($primary, 'cold');
+$moved->start;
+goes_on($moved, 'a copied data directory');
+
+# ---- other places in the data directory ----
+
+sql($moved, "CREATE SERVER inside FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse '${\ $moved->data_dir }/mine')");
+sql($moved, q{CREATE TABLE mine USING bifang WITH (server = 'inside') AS TABLE heap; SELECT bifang.flush('mine')});
+remove_tree(cache($moved), $moved->data_dir . '/mine');
+is(sql($moved, 'SELECT count(*) FROM (TABLE heap EXCEPT TABLE mine) d'), 0, 'any warehouse in the data directory is the embedded one');
+
+my $location = sql($moved, q{SELECT metadata_location FROM bifang.iceberg_tables WHERE table_name = 'mine'});
+sql($moved, 'CREATE DATABASE other');
+like(($moved->psql('other', "CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw; SELECT bifang.register_table('lake', 'public', 'mine', '$location')"))[2],
+	qr/embedded[ ]warehouse[ ]of[ ]another[ ]database/x, 'another database cannot rely on the cache');
 done_testing();

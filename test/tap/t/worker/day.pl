@@ -64,7 +64,7 @@ my $f = figures();
 note join ', ', map { "$_ $f->{$_}" } @names;
 is("@$f{qw(snapshots ledgers tail_rows live_bytes offload_files)}", '2 1 0 0 0', 'at rest nothing is left of the log');
 cmp_ok($f->{files}, '<=', 3, 'small files are merged');
-is(scalar(() = glob($node->data_dir . '/bifang/lake/*/data/*')), $f->{files}, 'and gone');
+is(scalar(() = glob($node->data_dir . '/base/*/pgsql_tmp.bifang/*/data/*')), $f->{files}, 'and gone');
 is(sql('SELECT kind, error FROM bifang.jobs WHERE error IS NOT NULL'), '', 'no job has failed');
 is(differences($node), '0 lost, 0 invented; 0 lost, 0 invented', 'all rows');
 is(troubles($node), '', 'check agrees');

@@ -241,7 +241,7 @@ import_catalog(LakeImport *l)
 		tell_of_others(l);
 	if (im->options.remote_catalog)
 		return;
-	dir = psprintf("%s/%s", im->options.warehouse, bifang_to_utf8(im->stmt->remote_schema));
+	dir = psprintf("%s/%s", im->options.found_tables, bifang_to_utf8(im->stmt->remote_schema));
 	if (strchr(im->stmt->remote_schema, '/') != NULL || im->stmt->remote_schema[0] == '.' ||
 		(bifang_names_in(listing, dir) == NIL && !bifang_listing_knows_directory(listing, dir)))
 	{
@@ -251,7 +251,7 @@ import_catalog(LakeImport *l)
 				(errcode(ERRCODE_FDW_SCHEMA_NOT_FOUND),
 				 errmsg("namespace \"%s\" exists neither in catalog \"%s\" nor in warehouse "
 						"\"%s\"",
-						im->stmt->remote_schema, l->catalog, bifang_shown(im->options.warehouse))));
+						im->stmt->remote_schema, l->catalog, bifang_shown(im->options.found_tables))));
 		return;
 	}
 	if (!im->options.own_dirs) /* the embedded warehouse has nothing that the catalog has not */
