@@ -168,6 +168,14 @@ CREATE OR REPLACE FUNCTION bifang.check(OUT foreign_table regclass, OUT severity
 	SELECT NULL, 'notice', l.path, 'left over: ' || l.what FROM bifang.leftovers() l
 	$$;
 
+-- Erasure -----------------------------------------------------------------------------------------
+
+CREATE PROCEDURE bifang.erase("table" regclass)
+	LANGUAGE C AS 'MODULE_PATHNAME', 'bifang_erase';
+COMMENT ON PROCEDURE bifang.erase(regclass) IS
+	'Removes every older copy of a table''s deleted rows from files, tables and caches, with all of its history. It waits for running transactions, and fails unless all is gone. Also accepts a partitioned table.';
+REVOKE ALL ON PROCEDURE bifang.erase(regclass) FROM PUBLIC;
+
 -- Mirrors -----------------------------------------------------------------------------------------
 
 DROP FUNCTION bifang.upgrade_mirror_schema(name);

@@ -1463,6 +1463,12 @@ COMMENT ON FUNCTION bifang.remove_garbage() IS
 	'Deletes unreferenced files that no snapshot can see. Returns the number of deleted paths.';
 REVOKE ALL ON FUNCTION bifang.remove_garbage() FROM PUBLIC;
 
+CREATE PROCEDURE bifang.erase("table" regclass)
+	LANGUAGE C AS 'MODULE_PATHNAME', 'bifang_erase';
+COMMENT ON PROCEDURE bifang.erase(regclass) IS
+	'Removes every older copy of a table''s deleted rows from files, tables and caches, with all of its history. It waits for running transactions, and fails unless all is gone. Also accepts a partitioned table.';
+REVOKE ALL ON PROCEDURE bifang.erase(regclass) FROM PUBLIC;
+
 -- Checking and recovery ---------------------------------------------------------------------------
 
 CREATE FUNCTION bifang.leftovers(OUT path text, OUT what text) RETURNS SETOF record

@@ -23,6 +23,7 @@
 #define SHELF_BYTES_MAX ((size_t) 32 << 20)
 #define BUCKET_SLOTS 8
 #define PUT_TRIES 32
+#define WIPE_TRIES 100000
 
 /* A shelf's state: generation (24 bits), visitors (18), units in use (22).
  * A slot: generation (24), tag (8, not 0), place (32). */
@@ -246,4 +247,30 @@ bf_stash_put(BfStash *s, const BfStashKey *key, const BfView *parts, int32_t n_p
 			memcpy(to, parts[i].ptr, parts[i].len);
 	publish(s, key, slot);
 	leave(shelf_of(s, slot));
+}
+
+/* The shelf is full and has a visitor meanwhile, so nobody else adds to it or empties it. */
+static bool
+wipe_shelf(BfStash *s, size_t number)
+{
+	Shelf *shelf = &s->shelves[number];
+	uint64_t state = atomic_load(&shelf->state);
+	const uint64_t emptied = (GENERATION(state) + 1) << 40;
+
+	if (VISITORS(state) != 0 ||
+		!atomic_compare_exchange_strong(&shelf->state, &state, emptied + VISITOR + s->shelf_units))
+		return false;
+	memset(entry_at(s, number * s->shelf_units), 0, s->shelf_units * UNIT);
+	atomic_fetch_sub(&shelf->state, VISITOR + s->shelf_units);
+	return true;
+}
+
+bool
+bf_stash_wipe(BfStash *s)
+{
+	for (size_t i = 0; i < s->n_shelves; i++)
+		for (int tries = 0; !wipe_shelf(s, i); tries++)
+			if (tries == WIPE_TRIES)
+				return false;
+	return true;
 }

@@ -29,5 +29,8 @@ extern BfStash *bf_stash_init(void *block, size_t bytes, size_t usual_bytes);
 extern void bf_stash_put(BfStash *s, const BfStashKey *key, const BfView *parts, int32_t n_parts);
 /* The length of the value, -1: it is not there. Copies what it has of [from, from + n). */
 extern int64_t bf_stash_get(BfStash *s, const BfStashKey *key, size_t from, void *to, size_t n);
+/* Forgets all entries and overwrites their bytes. Returns false if it has met a copy in progress;
+ * it has to be called again then. */
+extern bool bf_stash_wipe(BfStash *s);
 
 #endif

@@ -84,6 +84,19 @@ bf_ice_commit_compacted(BfArena *a, const BfIceTable *t, const BfIcePlan *plan,
  * *metadata_path = NULL: those of now don't either. */
 extern BfStatus bf_ice_forget_partitions(BfArena *a, const BfIceTable *t,
 										 const char **metadata_path, BfError *err) BF_MUST_CHECK;
+/* Such snapshots in any case, whose manifests say nothing of any file that was removed.
+ * *metadata_path = NULL: the table has no snapshot. */
+extern BfStatus bf_ice_forget_removed(BfArena *a, const BfIceTable *t, const char **metadata_path,
+									  BfError *err) BF_MUST_CHECK;
+/* Metadata whose log has only the present file, so that all earlier ones become garbage. */
+extern BfStatus
+bf_ice_forget_metadata_files(BfArena *a, const BfIceTable *t, const char **metadata_path,
+							 BfError *err) BF_MUST_CHECK;
+/* Repeats the oldest of the writers' last checkpoints (table/checkpoints.h) on main's head. One
+ * call for each writer repeats them all, in their order. *metadata_path = NULL: there is no writer.
+ */
+extern BfStatus bf_ice_repeat_checkpoint(BfArena *a, const BfIceTable *t,
+										 const char **metadata_path, BfError *err) BF_MUST_CHECK;
 
 /* Deletes -------------------------------------------------------------------------------------- */
 

@@ -16,6 +16,9 @@
  * A private snapshot (table/private.h) keeps the snapshot of main on which it was made, unless
  * that belongs to an outside catalog. An old head whose rows are all in main keeps none.
  *
+ * Whatever the rules say, the table's hold stays, and so does main from the last checkpoint of each
+ * streaming writer on (table/checkpoints.h).
+ *
  * A ref's own values come before those of the table. All is decided by ids in the new metadata's
  * tree: what it says besides of snapshots and refs stays. Files stay too; whoever removes garbage
  * finds that nothing names them.
@@ -23,6 +26,7 @@
 #include "base/ascii.h"
 #include "base/sort.h"
 #include "iceberg/commit/commit_internal.h"
+#include "iceberg/table/checkpoints.h"
 #include "iceberg/table/history.h"
 #include "iceberg/spec/shared.h"
 
@@ -37,6 +41,7 @@ typedef struct Snapshot
 	int64_t id;
 	int64_t parent_id; /* or the ancestor before a gap; -1 = none */
 	int64_t ms;
+	int64_t sequence_number;
 	json_t *json;
 	bool removes_rows;
 	bool kept;
@@ -89,6 +94,7 @@ read_snapshot(Expiry *e, const json_t *json, Snapshot *s, BfError *err)
 					  (strcmp(operation, "delete") == 0 || strcmp(operation, "overwrite") == 0);
 	BF_TRY(bfi_json_get_i64(json, "snapshots", "snapshot-id", true, &s->id, err));
 	BF_TRY(bfi_json_get_i64(json, "snapshots", "parent-snapshot-id", false, &s->parent_id, err));
+	BF_TRY(bfi_json_get_i64(json, "snapshots", "sequence-number", false, &s->sequence_number, err));
 	loaded = bf_ice_snapshot(e->c->table->metadata, s->id);
 	if (loaded != NULL && bf_ice_gap(loaded).ancestor_id != s->parent_id)
 	{
@@ -164,6 +170,39 @@ keep_branch(Expiry *e, Snapshot *head, bool is_main, int64_t min_snapshots, int6
 		s->kept = s->kept || !enough;
 	}
 	return BF_OK;
+}
+
+/* Keeps the ancestors of a branch's head, back to the first one that is not after
+ * `sequence_number`.
+ */
+static void
+keep_back_to(const Expiry *e, Snapshot *s, int64_t sequence_number)
+{
+	for (int32_t n = 0; s != NULL && n < e->n; n++, s = find(e, s->parent_id))
+	{
+		s->kept = true;
+		if (s->sequence_number <= sequence_number)
+			break;
+	}
+}
+
+static void
+keep_held(const Expiry *e, const json_t *refs, Snapshot *main)
+{
+	const BfIceHold hold = e->c->table->hold;
+	const BfIceCheckpoints checkpoints = bf_ice_checkpoints(e->c->table->metadata);
+	const json_t *branch =
+		json_object_get(json_object_get(refs, BF_ICE_BRANCH_BIFANG), "snapshot-id");
+
+	if (checkpoints.n > 0)
+		keep_back_to(e, main, checkpoints.last[checkpoints.n - 1]->sequence_number);
+	if (!hold.is_set)
+		return;
+	keep_back_to(e, main, hold.main_sequence);
+	/* A branch that came after the position began at a snapshot of main. */
+	if (branch != NULL)
+		keep_back_to(e, find(e, json_integer_value(branch)),
+					 hold.branch_sequence >= 0 ? hold.branch_sequence : hold.main_sequence);
 }
 
 /* False: the ref goes. */
@@ -243,6 +282,7 @@ keep_refs(Expiry *e, json_t *refs, BfError *err)
 	if (json_object_get(refs, BF_ICE_BRANCH_MAIN) == NULL && main != NULL)
 		BF_TRY(
 			keep_branch(e, main, true, e->rule->min_snapshots, e->rule->max_snapshot_age_ms, err));
+	keep_held(e, refs, main);
 	for (int32_t i = 0; i < e->n; i++)
 	{
 		Snapshot *s = &e->all[i];

@@ -4,9 +4,12 @@
  * A DELETED line has its file's partition, and so values of rows. Its manifest may be named by all
  * later snapshots, which no expiry changes. Where no live file is of that partition, `replace`
  * snapshots name the same files by manifests without such lines.
+ *
+ * An erasure and the repetition of a checkpoint make such snapshots too.
  */
 #include "base/map.h"
 #include "iceberg/commit/commit_internal.h"
+#include "iceberg/table/checkpoints.h"
 #include "iceberg/table/outdated.h"
 #include "vec/key.h"
 
@@ -111,7 +114,8 @@ take_census(Census *s, BfError *err)
 
 /* Those without a live line are left out of the lists anyway. */
 static BfStatus
-renew_manifests(BfiCommit *c, int32_t first, int32_t end, int64_t snapshot_id, BfError *err)
+renew_manifests(BfiCommit *c, bool all, int32_t first, int32_t end, int64_t snapshot_id,
+				BfError *err)
 {
 	BF_ASSERT(first <= end && end <= c->branch.n_list);
 	for (int32_t i = first; i < end; i++)
@@ -119,14 +123,14 @@ renew_manifests(BfiCommit *c, int32_t first, int32_t end, int64_t snapshot_id, B
 		BfiListEntry *e = &c->branch.list[i];
 
 		if (e->manifest.deleted_files > 0 && !bfi_manifest_is_empty(&e->manifest) &&
-			is_partitioned(c, &e->manifest))
+			(all || is_partitioned(c, &e->manifest)))
 			BF_TRY(bfi_manifest_renew(c, e, snapshot_id, err));
 	}
 	return BF_OK;
 }
 
 BfStatus
-bfi_commit_same_files(BfiCommit *c, const char *flag, const char **metadata_path, BfError *err)
+bfi_commit_same_files(BfiCommit *c, BfiSameFiles how, const char **metadata_path, BfError *err)
 {
 	BfiBranch *b = &c->branch;
 	json_t *summary;
@@ -135,15 +139,19 @@ bfi_commit_same_files(BfiCommit *c, const char *flag, const char **metadata_path
 	BF_ASSERT(b->main != NULL || b->branch_head != NULL);
 	BF_TRY(bfi_branch_collect(b, 0, err));
 	BF_TRY(bfi_branch_add(b, NULL, 0, NULL, err));
-	BF_TRY(renew_manifests(c, b->n_logical_manifests, b->n_list, c->main_id, err));
+	BF_TRY(renew_manifests(c, how.renews_all, b->n_logical_manifests, b->n_list, c->main_id, err));
 	BF_TRY(bfi_main_end(c, "replace", &summary, err));
-	if (flag != NULL)
-		BF_TRY(bfi_json_set(summary, flag, json_string("true"), err));
+	if (how.flag != NULL)
+		BF_TRY(bfi_json_set(summary, how.flag, json_string("true"), err));
+	for (int32_t i = 0; how.checkpoint != NULL && i < how.checkpoint->n_summary; i++)
+		if (bf_ice_is_checkpoint_key(how.checkpoint->summary_keys[i]))
+			BF_TRY(bfi_json_set(summary, how.checkpoint->summary_keys[i],
+								json_string(how.checkpoint->summary_values[i]), err));
 	if (b->branch_head != NULL)
 	{
 		c->sequence_number++;
 		c->parent_id = b->branch_head->id;
-		BF_TRY(renew_manifests(c, 0, b->n_logical_manifests, c->snapshot_id, err));
+		BF_TRY(renew_manifests(c, how.renews_all, 0, b->n_logical_manifests, c->snapshot_id, err));
 		BF_TRY(bfi_commit_end_branch(c, "replace", &summary, err));
 	}
 	return bfi_commit_finish(c, metadata_path, err);
@@ -168,6 +176,52 @@ bf_ice_forget_partitions(BfArena *a, const BfIceTable *t, const char **metadata_
 	status = take_census(&s, err);
 	bf_arena_free(s.scratch);
 	if (status == BF_OK && s.n_bare > 0)
-		status = bfi_commit_same_files(&c, NULL, metadata_path, err);
+		status = bfi_commit_same_files(&c, (BfiSameFiles){.flag = NULL}, metadata_path, err);
 	return status == BF_OK ? BF_OK : bf_error_object(err, t->metadata_path);
+}
+
+static BfStatus
+commit_same_files(BfArena *a, const BfIceTable *t, BfiSameFiles how, const char **metadata_path,
+				  BfError *err)
+{
+	BfiCommit c;
+
+	bfi_commit_init(&c, a, t, NULL, 0);
+	return bfi_commit_same_files(&c, how, metadata_path, err) == BF_OK
+			   ? BF_OK
+			   : bf_error_object(err, t->metadata_path);
+}
+
+BfStatus
+bf_ice_forget_removed(BfArena *a, const BfIceTable *t, const char **metadata_path, BfError *err)
+{
+	*metadata_path = NULL;
+	if (bf_ice_ref(t->metadata, BF_ICE_BRANCH_MAIN) == NULL &&
+		bf_ice_ref(t->metadata, BF_ICE_BRANCH_BIFANG) == NULL)
+		return BF_OK;
+	return commit_same_files(a, t, (BfiSameFiles){.renews_all = true}, metadata_path, err);
+}
+
+BfStatus
+bf_ice_repeat_checkpoint(BfArena *a, const BfIceTable *t, const char **metadata_path, BfError *err)
+{
+	const BfIceCheckpoints all = bf_ice_checkpoints(t->metadata);
+
+	*metadata_path = NULL;
+	if (all.n == 0)
+		return BF_OK;
+	return commit_same_files(a, t, (BfiSameFiles){.checkpoint = all.last[all.n - 1]}, metadata_path,
+							 err);
+}
+
+BfStatus
+bf_ice_forget_metadata_files(BfArena *a, const BfIceTable *t, const char **metadata_path,
+							 BfError *err)
+{
+	BfiCommit c;
+
+	bfi_commit_init(&c, a, t, NULL, 0);
+	BF_TRY(bfi_commit_begin(&c, err));
+	BF_TRY(bfi_json_set(c.root, "metadata-log", json_array(), err));
+	return bfi_commit_publish(&c, metadata_path, err);
 }

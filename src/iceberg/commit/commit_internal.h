@@ -166,9 +166,15 @@ bfi_manifest_renew(BfiCommit *c, BfiListEntry *e, int64_t snapshot_id, BfError *
 extern BfStatus
 bfi_main_end(BfiCommit *c, const char *operation, json_t **summary, BfError *err) BF_MUST_CHECK;
 
-/* commit_forget.c: a whole commit of `replace` snapshots that add and remove no file. `flag` is a
- * key for the summary of main's, or NULL. */
-extern BfStatus bfi_commit_same_files(BfiCommit *c, const char *flag, const char **metadata_path,
+typedef struct BfiSameFiles
+{
+	const char *flag;				 /* a key for the summary of main's snapshot, or NULL */
+	const BfIceSnapshot *checkpoint; /* that summary repeats this one's checkpoint; may be NULL */
+	bool renews_all; /* manifests of unpartitioned files lose their DELETED lines too */
+} BfiSameFiles;
+
+/* commit_forget.c: a whole commit of `replace` snapshots that add and remove no file. */
+extern BfStatus bfi_commit_same_files(BfiCommit *c, BfiSameFiles how, const char **metadata_path,
 									  BfError *err) BF_MUST_CHECK;
 
 /* commit_hide.c: moves the branch from the new tree to a file of its own. */

@@ -839,7 +839,8 @@ bf_ice_add_barrier(BfArena *a, const BfIceTable *t, const BfIceRoutine *job,
 	status = read_history(&thinning, err);
 	if (status == BF_OK && mark_job(&thinning) &&
 		barrier_is_due(&thinning, host->now_us(host) / 1000))
-		status = bfi_commit_same_files(&thinning.commit, BF_ICE_BARRIER, metadata_path, err);
+		status = bfi_commit_same_files(&thinning.commit, (BfiSameFiles){.flag = BF_ICE_BARRIER},
+									   metadata_path, err);
 	return status == BF_OK ? BF_OK : bf_error_object(err, t->metadata_path);
 }
 

@@ -49,6 +49,9 @@
  *
  *     thinned ... barrier <- append <- append <- barrier <- append      main
  *                 overwrite                      replace
+ *
+ * A streaming writer also needs an unbroken history, back to its last checkpoint. So the caller
+ * repeats the checkpoints after each barrier (table/checkpoints.h).
  */
 #ifndef BF_ICEBERG_COMMIT_THIN_H
 #define BF_ICEBERG_COMMIT_THIN_H

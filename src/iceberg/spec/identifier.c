@@ -46,3 +46,15 @@ bf_ice_identifier_equal(const BfIceIdentifier *a, const BfIceIdentifier *b)
 			return false;
 	return a->n == b->n;
 }
+
+bool
+bf_ice_has_had_identifier(const BfIceMetadata *m)
+{
+	const json_t *schemas = json_object_get(m->json, "schemas");
+
+	for (size_t i = 0; i < json_array_size(schemas); i++)
+		if (json_array_size(json_object_get(json_array_get(schemas, i), "identifier-field-ids")) >
+			0)
+			return true;
+	return false;
+}

@@ -20,6 +20,8 @@ typedef struct BfIceIdentifier
  * field ids, counts as empty.
  */
 extern BfIceIdentifier bf_ice_identifier(const BfIceMetadata *m);
+/* True if any of the schemas, also an earlier one, has identifier fields. */
+extern bool bf_ice_has_had_identifier(const BfIceMetadata *m);
 /* True if both have the same fields, in any order, because other engines keep them as a set. */
 extern bool bf_ice_identifier_equal(const BfIceIdentifier *a, const BfIceIdentifier *b);
 

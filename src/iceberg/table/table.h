@@ -61,6 +61,17 @@ bf_ice_key_id(const BfIceMetadata *m)
 	return (int32_t) bf_ice_property_number(m, BF_ICE_KEY_FIELD_ID, 1, INT32_MAX, 0);
 }
 
+/* History that readers of changes still need. On each of the two branches, the last snapshot up to
+ * the sequence number stays, with all later ones. */
+typedef struct BfIceHold
+{
+	bool is_set;
+	int64_t main_sequence;
+	int64_t branch_sequence;
+} BfIceHold;
+
+#define BF_ICE_HOLD_ALL ((BfIceHold){true, -1, -1})
+
 typedef struct BfIceTable
 {
 	const char *metadata_path; /* a local path or a URI */
@@ -69,6 +80,7 @@ typedef struct BfIceTable
 	BfIceMetadata *metadata;
 	const BfSchema *schema; /* current, with aliases */
 	bool begins_private;	/* a commit makes it private by default (private.h); set on a copy */
+	BfIceHold hold;			/* no commit expires these snapshots; set on a copy */
 } BfIceTable;
 
 /* A file that the table's metadata names, by its resolved path. A size of 0 or less is unknown. */

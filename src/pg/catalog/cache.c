@@ -75,6 +75,7 @@ table_with_store(MemoryContext cxt, const BfIceCachedTable *e, BfStore *store)
 
 	*t = *e->table;
 	t->location.store = store;
+	t->hold = BF_ICE_HOLD_ALL; /* until the table's consumers are known (pg/table/table.c) */
 	return t;
 }
 

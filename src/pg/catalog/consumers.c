@@ -11,6 +11,7 @@
 #include "utils/acl.h"
 #include "utils/lsyscache.h"
 
+#include "pg/catalog/cache.h"
 #include "pg/catalog/hidden_history.h"
 #include "pg/catalog/rows/mapper.h"
 #include "pg/catalog/show.h"
@@ -158,6 +159,15 @@ bifang_consumer_store(const BifangConsumer *c)
 }
 
 void
+bifang_consumer_try_move(BifangConsumer *c, const char *position)
+{
+	if (!bifang_fields_take(&fields, c, false))
+		return;
+	c->position = position;
+	bifang_consumer_store(c);
+}
+
+void
 bifang_consumers_forget(int64 table_id)
 {
 	bifang_foreach (const BifangConsumer, c, bifang_consumers(table_id, NULL))
@@ -210,4 +220,43 @@ bifang_consumer_position(const BifangConsumer *c)
 						errmsg("the position of consumer \"%s\" is not of one table", c->name),
 						errhint(BIFANG_LOST_CONSUMER_HINT)));
 	return tables;
+}
+
+const char *
+bifang_consumer_why_lost(const BifangConsumer *c, const BifangPoint *p, Snapshot snap, BfArena *a,
+						 BfChangeFeed *feed)
+{
+	BfError err = {0};
+	BfStatus status;
+
+	*feed = (BfChangeFeed){.arena = a,
+						   .table = p->table,
+						   .since = bifang_consumer_position(c),
+						   .manifests = bifang_manifest_cache(),
+						   .seed = (uint64) MyStartTimestamp};
+	if (!bifang_position_is_of(feed->since, p))
+		return BIFANG_REPLACED_TABLE;
+	status = bf_change_feed_begin(feed, &err);
+	if (status != BF_OK && feed->is_unknown)
+		return pstrdup(err.text);
+	BIFANG_CHECK(status, &err);
+	return bifang_position_is_undone(feed->since, p, snap) ? BIFANG_UNDONE_POSITION : NULL;
+}
+
+BfIceHold
+bifang_consumers_hold(const List *consumers)
+{
+	BfIceHold hold = {false, PG_INT64_MAX, PG_INT64_MAX};
+
+	bifang_foreach (const BifangConsumer, c, consumers)
+	{
+		const BfPosition *at = c->position != NULL ? bifang_consumer_position(c) : NULL;
+
+		if (at == NULL)
+			continue;
+		hold.is_set = true;
+		hold.main_sequence = Min(hold.main_sequence, at->main_sequence);
+		hold.branch_sequence = Min(hold.branch_sequence, at->branch_sequence);
+	}
+	return hold;
 }

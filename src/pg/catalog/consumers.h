@@ -2,8 +2,8 @@
  * pg/catalog/consumers.h: rows of bifang.consumer, the named readers of a lake table's changes.
  *
  * A consumer is a position (position.h) that the reader's own transaction advances. It belongs to
- * the lake table, so it follows renames and dumps. It holds back no maintenance: like any position,
- * it is lost when a later snapshot expires.
+ * the lake table, so it follows renames and dumps. The history since its position does not expire
+ * (pg/maintain/consumer_holds.h).
  */
 #ifndef BIFANG_PG_CATALOG_CONSUMERS_H
 #define BIFANG_PG_CATALOG_CONSUMERS_H
@@ -14,6 +14,7 @@
 #include "storage/itemptr.h"
 
 #include "pg/catalog/position.h"
+#include "scan/change_feed.h"
 
 /* The first_ordinal of the changes that a table's retention has made. */
 #define BIFANG_BY_RETENTION (-1)
@@ -59,6 +60,8 @@ bifang_consumer_get(Oid relid, int64 table_id, const char *name, Snapshot snap);
  * the consumer has advanced or was dropped since the row was read.
  */
 extern bool bifang_consumer_take(const BifangConsumer *c);
+/* Gives the consumer another position, unless a transaction is using it or has done so. */
+extern void bifang_consumer_try_move(BifangConsumer *c, const char *position);
 /* Inserts the row of a consumer that is new or was taken. */
 extern void bifang_consumer_store(const BifangConsumer *c);
 extern void bifang_consumers_forget(int64 table_id);
@@ -71,5 +74,13 @@ extern void bifang_consumers_warn_of_loss(Oid relid, int64 table_id);
 extern const char *bifang_consumer_end(const BifangOptions *o, const BifangPoint *p, Snapshot snap);
 /* Parses the position of a consumer that has one, into the current memory context. */
 extern const BfPosition *bifang_consumer_position(const BifangConsumer *c);
+/*
+ * Begins a feed of the changes since the consumer's position. Returns NULL if the table still has
+ * all of them, and else the reason why not.
+ */
+extern const char *bifang_consumer_why_lost(const BifangConsumer *c, const BifangPoint *p,
+											Snapshot snap, BfArena *a, BfChangeFeed *feed);
+/* Returns the history that these consumers need. */
+extern BfIceHold bifang_consumers_hold(const List *consumers);
 
 #endif

@@ -16,6 +16,7 @@
 #include "iceberg/commit/write_properties.h"
 #include "iceberg/commit/commit.h"
 #include "iceberg/commit/commit_thin.h"
+#include "iceberg/table/checkpoints.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/feeds.h"
 #include "pg/catalog/work/jobs.h"
@@ -171,10 +172,23 @@ move_pointer(BifangTable *t, const char *path)
 static void
 load_whole(BfArena *arena, BifangTable *t)
 {
+	BfIceTable *whole;
+
 	if (!t->ice->metadata->lean)
 		return;
-	t->ice = BIFANG_RESULT(BfIceTable *, bf_ice_load, arena, t->ice->location.store,
-						   t->row.metadata_location, NULL);
+	whole = BIFANG_RESULT(BfIceTable *, bf_ice_load, arena, t->ice->location.store,
+						  t->row.metadata_location, NULL);
+	whole->hold = t->ice->hold;
+	t->ice = whole;
+}
+
+static void
+advance_to(BfArena *arena, BifangTable *t, const char *path)
+{
+	bifang_remove_on_abort(path, 0);
+	move_pointer(t, path);
+	bifang_commit_open(t->options.relid, t);
+	load_whole(arena, t);
 }
 
 static void
@@ -184,10 +198,9 @@ add_barrier(BfArena *arena, BifangTable *t, const BfIceRoutine *job)
 
 	if (path == NULL)
 		return;
-	bifang_remove_on_abort(path, 0);
-	move_pointer(t, path);
-	bifang_commit_open(t->options.relid, t);
-	load_whole(arena, t);
+	advance_to(arena, t, path);
+	for (int32 n = bf_ice_checkpoints(t->ice->metadata).n; n > 0; n--)
+		advance_to(arena, t, BIFANG_RESULT(const char *, bf_ice_repeat_checkpoint, arena, t->ice));
 }
 
 /* A table with a maximum age of snapshots expires them at each commit, and so its archived ones. */

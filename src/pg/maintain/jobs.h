@@ -20,6 +20,8 @@ extern bool bifang_compact_concurrently(Oid relid);
  * retention.c.
  */
 extern void bifang_expire_as_worker(Oid relid);
+/* The same for all snapshots that no consumer or ref needs, as a step of an erasure. */
+extern void bifang_expire_all(Oid relid);
 /*
  * Analyzes the table, and cancels itself as soon as another session waits for its lock. Returns
  * false if the lock is busy. See statistics.c.

@@ -27,7 +27,7 @@ static const char *const command_names[BIFANG_COMMAND_COUNT] = {
 	[BIFANG_COMMAND_CHECK] = "check",		[BIFANG_COMMAND_OPTIMIZE] = "optimize",
 	[BIFANG_COMMAND_EXPIRE] = "expire",		[BIFANG_COMMAND_INGEST] = "ingest",
 	[BIFANG_COMMAND_GARBAGE] = "garbage",	[BIFANG_COMMAND_SWEEP] = "sweep",
-	[BIFANG_COMMAND_ALTER] = "alter table",
+	[BIFANG_COMMAND_ALTER] = "alter table", [BIFANG_COMMAND_ERASE] = "erase",
 };
 static const char *const phase_names[BIFANG_PHASE_COUNT] = {
 	[BIFANG_PHASE_CATALOG] = "reading the catalog",
@@ -41,6 +41,8 @@ static const char *const phase_names[BIFANG_PHASE_COUNT] = {
 	[BIFANG_PHASE_PARQUET] = "writing Parquet",
 	[BIFANG_PHASE_COMPACT] = "rewriting files",
 	[BIFANG_PHASE_METADATA] = "writing metadata",
+	[BIFANG_PHASE_WAIT] = "waiting",
+	[BIFANG_PHASE_PAGES] = "overwriting dead rows",
 	[BIFANG_PHASE_LEFTOVERS] = "left-overs",
 	[BIFANG_PHASE_TABLES] = "searching tables",
 	[BIFANG_PHASE_REMOVE] = "removing files",

@@ -22,6 +22,7 @@ typedef enum BifangCommand
 	BIFANG_COMMAND_GARBAGE,
 	BIFANG_COMMAND_SWEEP,
 	BIFANG_COMMAND_ALTER,
+	BIFANG_COMMAND_ERASE,
 	BIFANG_COMMAND_COUNT
 } BifangCommand;
 
@@ -43,6 +44,8 @@ typedef enum BifangPhase
 	BIFANG_PHASE_REMOVE,   /* done and total are paths */
 	BIFANG_PHASE_OLD_ROWS, /* done are rows */
 	BIFANG_PHASE_NEW_ROWS, /* done and total are rows */
+	BIFANG_PHASE_WAIT,
+	BIFANG_PHASE_PAGES, /* done and total are pages of one table */
 	BIFANG_PHASE_COUNT
 } BifangPhase;
 

@@ -134,3 +134,35 @@ bifang_share_leases(void)
 	if (!proc_exit_inprogress)
 		bf_lease_share(bifang_net_host(), bifang_stash(BIFANG_STASH_LEASES));
 }
+
+/* A cache that the settings have switched off since still has its bytes. */
+static bool
+wipe(dsm_handle handle)
+{
+	dsm_segment *mapped = dsm_find_mapping(handle);
+	dsm_segment *segment = mapped != NULL ? mapped : dsm_attach(handle);
+	bool done;
+
+	if (segment == NULL)
+		elog(ERROR, "a shared cache has disappeared");
+	done = bf_stash_wipe(dsm_segment_address(segment));
+	if (mapped == NULL)
+		dsm_detach(segment);
+	return done;
+}
+
+bool
+bifang_stashes_wipe(void)
+{
+	Listing *all = (Listing *) bifang_shared(BIFANG_SHARED_STASHES);
+
+	for (int kind = 0; all != NULL && kind < BIFANG_STASH_KINDS; kind++)
+	{
+		const dsm_handle handle = pg_atomic_read_u32(&all[kind].handle);
+
+		CHECK_FOR_INTERRUPTS();
+		if (kind != BIFANG_STASH_LEASES && handle != DSM_HANDLE_INVALID && !wipe(handle))
+			return false;
+	}
+	return true;
+}

@@ -27,5 +27,7 @@ extern BfStash *bifang_stash(BifangStashKind kind);
 /* Lets this process share temporary credentials (net/lease.h) with all others, so that a new
  * session or worker need not log in again. Call it before such a login is used. */
 extern void bifang_share_leases(void);
+/* Overwrites the caches that may have values of rows. False: one was in use; call it again. */
+extern bool bifang_stashes_wipe(void);
 
 #endif

@@ -405,6 +405,13 @@ bifang_copy_table_entry(Query *to, const Query *from, const RangeTblEntry *rte)
 	to->rtable = list_make1(copy);
 }
 
+/* Builds an index again, without a statement for event triggers, which came in 17. */
+#if PG_VERSION_NUM >= 170000
+#define bifang_reindex_index(...) reindex_index(NULL, __VA_ARGS__)
+#else
+#define bifang_reindex_index(...) reindex_index(__VA_ARGS__)
+#endif
+
 /* Of a PgStat_StatTabEntry. */
 #if PG_VERSION_NUM >= 160000
 #define BIFANG_LAST_ANALYZE(entry) ((entry)->last_analyze_time)

@@ -14,6 +14,8 @@
 #include "iceberg/spec/identifier.h"
 #include "iceberg/spec/shared.h"
 #include "iceberg/table/former.h"
+#include "iceberg/commit/commit.h"
+#include "pg/catalog/consumers.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/dropped.h"
 #include "pg/catalog/restoring.h"
@@ -138,11 +140,27 @@ find_row(const BifangOptions *o, Snapshot snap, BifangLakeTable *row)
 }
 
 /* What out->row names. */
+/* Each commit to a table that states an age of snapshots expires some. */
+static const BfIceTable *
+with_hold(MemoryContext cxt, const BfIceTable *t, int64 table_id)
+{
+	BfIceExpiry rule;
+	BfIceTable *held;
+
+	if (!bf_ice_expiry(t->metadata, &rule))
+		return t;
+	held = MemoryContextAlloc(cxt, sizeof *held);
+	*held = *t;
+	held->hold = bifang_consumers_hold(bifang_consumers(table_id, NULL));
+	return held;
+}
+
 static void
 open_row(MemoryContext cxt, BifangTable *out)
 {
 	out->ice =
 		bifang_lake_table(cxt, bifang_store_of_owner(&out->options), out->row.metadata_location);
+	out->ice = with_hold(cxt, out->ice, out->row.id);
 	out->uuid = out->ice->metadata->uuid;
 	if (out->uuid[0] == '\0')
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),

@@ -2,8 +2,8 @@
  * pg/admin/inspect/show_consumers.c: how far a table's consumers are behind, for the views
  * bifang.consumers and bifang.lag.
  *
- * A position is lost when the snapshot after it expires. So a consumer's age is that snapshot's,
- * and it has an alert from half of the age at which snapshots expire.
+ * A consumer's age is that of the snapshot after its position, which it keeps from expiring. It has
+ * an alert from half of the age at which snapshots expire.
  */
 #include "pg/admin/inspect/internal.h"
 
@@ -14,7 +14,6 @@
 
 #include "iceberg/commit/commit.h"
 #include "lake/maintain/times.h"
-#include "pg/catalog/cache.h"
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/consumers.h"
 #include "pg/catalog/tables/creators.h"
@@ -31,23 +30,6 @@ typedef struct Standing
 	const char *problem; /* NULL: none */
 	const char *alert;
 } Standing;
-
-/* Returns NULL if the table still has all changes since the position. */
-static const char *
-why_lost(BfChangeFeed *feed, const BifangPoint *p)
-{
-	BfError err = {0};
-	BfStatus status;
-
-	if (!bifang_position_is_of(feed->since, p))
-		return BIFANG_REPLACED_TABLE;
-	status = bf_change_feed_begin(feed, &err);
-	if (status != BF_OK && feed->is_unknown)
-		return pstrdup(err.text);
-	BIFANG_CHECK(status, &err);
-	return bifang_position_is_undone(feed->since, p, GetActiveSnapshot()) ? BIFANG_UNDONE_POSITION
-																		  : NULL;
-}
 
 /* Within a gap of thinned snapshots, only the consumer's own time tells where it is. */
 static int64
@@ -71,20 +53,16 @@ static void
 examine(void *arg)
 {
 	Standing *s = arg;
-	BfChangeFeed feed = {
-		.arena = bifang_arena(CurrentMemoryContext, "changes", BIFANG_ARENA_MAX_METADATA),
-		.since = bifang_consumer_position(s->consumer),
-		.manifests = bifang_manifest_cache(),
-		.seed = (uint64) MyStartTimestamp};
+	BfArena *a = bifang_arena(CurrentMemoryContext, "changes", BIFANG_ARENA_MAX_METADATA);
+	BfChangeFeed feed;
 	BfIceExpiry rule;
 	BifangPoint point;
 	const char *why;
 
 	bifang_point_open(CurrentMemoryContext, s->options, GetActiveSnapshot(), &point);
-	feed.table = point.table;
-	why = why_lost(&feed, &point);
+	why = bifang_consumer_why_lost(s->consumer, &point, GetActiveSnapshot(), a, &feed);
 	s->age_ms = why == NULL ? age_ms_of(s->consumer, &feed) : -1;
-	bifang_arena_free(feed.arena);
+	bifang_arena_free(a);
 	(void) bf_ice_expiry(point.table->metadata, &rule);
 	if (why != NULL)
 	{
@@ -96,8 +74,8 @@ examine(void *arg)
 	else if (s->age_ms > rule.max_snapshot_age_ms / 2)
 	{
 		s->alert = "behind";
-		s->problem = psprintf("consumer \"%s\" is behind, and loses its position when the table's "
-							  "snapshots expire. Call bifang.consume(), or drop the consumer.",
+		s->problem = psprintf("consumer \"%s\" is behind, and keeps the table's snapshots from "
+							  "expiring. Call bifang.consume(), or drop the consumer.",
 							  s->consumer->name);
 	}
 }

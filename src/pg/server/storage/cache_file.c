@@ -133,7 +133,7 @@ bifang_cache_file(const char *directory)
 
 /* Readers verify what they read, so this needs no lock. */
 void
-bifang_cache_file_empty(const char *directory)
+bifang_cache_file_empty(const char *directory, int elevel)
 {
 	int fd;
 
@@ -142,6 +142,6 @@ bifang_cache_file_empty(const char *directory)
 	if (fd >= 0)
 		close(fd);
 	else if (errno != ENOENT && errno != ENOTDIR)
-		ereport(WARNING,
+		ereport(elevel,
 				(errcode_for_file_access(), errmsg("could not empty file \"%s\": %m", path)));
 }

@@ -18,7 +18,7 @@
  * opened at its first use.
  */
 extern const BfCacheFile *bifang_cache_file(const char *directory);
-/* Empties the disk cache's file, for all processes. Warns if it cannot. */
-extern void bifang_cache_file_empty(const char *directory);
+/* Empties the disk cache's file, for all processes. Reports a failure at `elevel`. */
+extern void bifang_cache_file_empty(const char *directory, int elevel);
 
 #endif

@@ -1,4 +1,4 @@
-# After commit, optimize, expire and the removal of garbage no file has the bytes of a deleted row.
+# After an erasure no file has the bytes of a deleted row.
 use strict;
 use warnings;
 use Digest::SHA qw(sha256);
@@ -8,7 +8,7 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
-my $node = new_lake('erased', fsync => 'off', autovacuum => 'off', client_min_messages => 'warning', 'bifang.garbage_grace' => 0);
+my $node = new_lake('erased', fsync => 'off', autovacuum => 'off', client_min_messages => 'warning');
 
 sub sql { return $node->safe_psql('postgres', $_[0]); }
 
@@ -38,14 +38,9 @@ sub places
 	return join ' ', sort keys %found;
 }
 
-sub erase
-{
-	sql("SELECT bifang.commit('$_[0]'); SELECT bifang.optimize('$_[0]'); SELECT pg_sleep(0.002), bifang.expire('$_[0]', '0');
-		SELECT bifang.remove_garbage(); SELECT bifang.remove_garbage(); VACUUM FULL bifang.tail");
-	return;
-}
+sub erase { return sql("CALL bifang.erase('$_[0]')"); }
 
-for ([ 'files', 2, 100, 'avro bfo log parquet' ], [ 'wal', 3, 200, 'avro bfo heap parquet' ])
+for ([ 'files', 2, 100, 'avro bfo heap log parquet' ], [ 'wal', 3, 200, 'avro bfo heap parquet' ])
 {
 	my ($t, $version, $first, $places) = @$_;
 	my @insert = map { "INSERT INTO $t SELECT i, sha256(i::text::bytea) FROM generate_series($first + $_, $first + $_ + 1) i;" } 0, 2, 4;

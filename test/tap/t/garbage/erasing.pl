@@ -24,23 +24,14 @@ sub files_with
 	return "@found";
 }
 
-# The steps of the manual.
-sub erase
-{
-	my ($table, $id) = @_;
-	my ($steps) = slurp_file("$ENV{TESTDIR}/docs/maintenance.md") =~ /Erase data permanently.*?```sql\n(.*?)```/s;
-
-	return sql($steps =~ s/logins/$table/gr =~ s/user_id = 42/n = $id/r =~ s/(?=SELECT bifang.expire)/SELECT pg_sleep(0.002);/r);
-}
-
 sql(qq{CREATE SERVER s3 FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse 's3://lake/w', s3_endpoint '$url', store_timeout '600');
 	CREATE USER MAPPING FOR PUBLIC SERVER s3 OPTIONS (s3_access_key_id 'key', s3_secret_access_key 'secret');
 	CREATE FUNCTION key_of(n int) RETURNS bytea IMMUTABLE RETURN substr(sha256(n::text::bytea), 1, 14);
 	CREATE FOREIGN TABLE people (k bytea, n int) SERVER s3 OPTIONS (primary_key 'k', partition_by 'truncate(10, n)');
 	INSERT INTO people SELECT key_of(g), g FROM generate_series(0, 299) g; SELECT bifang.flush('people'); SELECT max(k::text) FROM people});
 like(files_with(7), qr/store_cache/, 'a value is in the cache');
-erase('people', 7);
-is(files_with(7), q{}, 'and after the steps in no file, although most of its run of keys is still needed');
+sql(q{DELETE FROM people WHERE n = 7; CALL bifang.erase('people')});
+is(files_with(7), q{}, 'and after an erasure in no file, although most of its run of keys is still needed');
 is(sql(q{SELECT count(*) FROM people WHERE k IN (key_of(7), key_of(8), key_of(50)); SELECT * FROM bifang.check('people')}), 2, 'the other keys are found');
 
 my $queue = 'SELECT count(*), max(queued_at) FROM bifang.garbage';

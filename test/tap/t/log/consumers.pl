@@ -160,9 +160,9 @@ for my $day (1 .. 7)
 	is(alerts('left_alone') . sql(q{SELECT consumer_age > '2 days' FROM bifang.lag WHERE table_name = 'left_alone'}), 'behind|behind|tt', 'after half of the history it has one') if $day == 3;
 }
 is(5 + $total, sql('SELECT sum(amount) FROM sales'), 'a daily reader outlasts thinning and expiry');
-like(alerts('left_alone') . consume('left_alone'), qr/^lost\|lost\|t55000: changes of "left_alone"/, 'one that never reads is lost');
+is(alerts('left_alone') . sql(q{SELECT count(*) FROM bifang.consume(NULL::left_alone, 'c')}), 'behind|behind|t15', 'one that does not read keeps its changes');
 is(sql(q{SELECT FROM bifang.drop_consumer('left_alone', 'c')}) . create('left_alone') . sql(q{SELECT count(*) FROM bifang.consume(NULL::left_alone, 'c')}) . alerts('left_alone'),
-	'15||', 'and begins again');
+	'15||', 'a new one begins again');
 like((outcome($node, 'ALTER TABLE left_alone ADD d int DEFAULT 1'))[2] . alerts('left_alone'), qr/WARNING:  consumer "c".*lost\|lost\|t$/s, 'a rewrite warns of the consumers that it loses');
 sql(q{CREATE TABLE v3 (id int) USING bifang; SELECT bifang.set_property('v3', 'format-version', '3'); INSERT INTO v3 VALUES (1);
 	SELECT bifang.create_consumer('v3', 'c', false)});

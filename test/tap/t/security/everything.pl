@@ -97,6 +97,7 @@ my %functions = (
 	'roll(regclass,boolean)' => [q{roll('v.t')}],
 	'optimize(regclass,bigint,text)' => [q{optimize('v.t')}],
 	'expire(regclass,interval,integer)' => [q{expire('v.t', '0')}],
+	'erase(regclass)' => [ q{CALL bifang.erase('v.cold')}, %superuser, alone => 7.5 ],
 	'repair(regclass)' => [ q{repair('v.t')}, %superuser ],
 	'sync(regclass,text)' => [q{sync('v.t')}],
 	'set_property(regclass,text,text)' => [q{set_property('v.t', 'comment', 'new')}],
