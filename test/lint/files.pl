@@ -13,11 +13,11 @@ except('src/pg/scan/source/records.c: open reaches only local files; use store/s
 # Code whose files are always local.
 my @local = (
 	qw(store/local/ store/test/ io/source.), # the way to the host
-	qw(pg/server/host_ pg/server/file_mode.c pg/server/remove.c pg/server/syscalls.c), # the host
+	qw(pg/server/host_ pg/server/embedded pg/server/file_mode.c pg/server/remove.c pg/server/syscalls.c), # the host
 	qw(log/kafka/ log/ledger/ read/readers/ledger_schema.c pg/table/ledger/log_cache.c pg/maintain/gc/guests.c), # live ledgers
 	qw(log/rocketmq/ log/pulsar/entry_log.c read/readers/broker/kafka_start.c pg/scan/source/kafka_dir/ pg/scan/source/rocketmq/), # brokers
 	qw(read/value/zone.c pg/scan/source/values.c pg/server/storage/cache_file.c), # time zones, schemas and the cache
-	qw(pg/server/net.c pg/server/threads.c pg/table/owner/node.c pg/table/linked_copy.c rest/program/files.c)); # certificates and the like
+	qw(pg/server/net.c pg/server/threads.c pg/table/owner/node.c rest/program/files.c)); # certificates and the like
 
 # Code that also meets URIs and tells them apart, with its number of calls for local paths. A new call needs a look.
 my %mixed = (

@@ -1,8 +1,8 @@
 #!/bin/bash
 # Failovers, backups and upgrades with real Patroni, etcd, pgBackRest and MinIO on loopback: `make test-production`.
 # Their configuration is that of docs/high-availability.md. The logs stay in build/test/production.
-#   test/production/run.sh [part ...]   roles recovery dump upgrade; default: all, in about 45 minutes
-#   test/production/run.sh quick        the first three, shortened, and with a generous limit of time: for CI
+#   test/production/run.sh [part ...]   roles recovery embedded dump upgrade; default: all, in about 45 minutes
+#   test/production/run.sh quick        the first four, shortened, and with a generous limit of time: for CI
 #   test/production/run.sh day          a company's day from the last release on, with Kafka, Spark and Superset: `make test-day`
 #   DURATION                            the seconds of that day (3600)
 #   ROLE_CHANGES                        how often the primary changes (20)
@@ -70,9 +70,9 @@ install_for_day() {
 
 if [ "$*" = quick ]; then
 	export ROLE_CHANGES=${ROLE_CHANGES:-3} HEALING_SECONDS=${HEALING_SECONDS:-300} MOMENTS=${MOMENTS:-3} GRACE_SECONDS=${GRACE_SECONDS:-15}
-	set -- roles recovery dump
+	set -- roles recovery embedded dump
 fi
-[ $# -gt 0 ] || set -- roles recovery dump upgrade
+[ $# -gt 0 ] || set -- roles recovery embedded dump upgrade
 
 [ -x "$PGBIN/bifang_rest" ] || skip "bifang_rest is not built"
 unpack_tools || skip "apt cannot fetch Patroni, etcd and pgBackRest"

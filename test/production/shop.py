@@ -12,13 +12,18 @@ from read_all import check
 EVENTS, ACCOUNTS, FACTS = "public.events", "public.accounts", "analytics.facts"
 COLUMNS = {EVENTS: "id bigint, v bigint, ts timestamptz", ACCOUNTS: "id bigint PRIMARY KEY, v bigint", FACTS: "id bigint, v bigint, doc jsonb"}
 OPTIONS = {EVENTS: "WITH (partition_by = 'day(ts)')", ACCOUNTS: "", FACTS: "WITH (freshness = '5')"}
+# Stands for a foreign server without options.
+EMBEDDED = "embedded"
 
 
 def create(server, warehouse=None):
     """Makes the database, with the manual's warehouse unless another one is given."""
     server.sql("CREATE DATABASE shop", "postgres")
-    server.sql(server.example("CREATE EXTENSION"))
-    if warehouse:
+    if warehouse == EMBEDDED:
+        server.sql("CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw")
+    else:
+        server.sql(server.example("CREATE EXTENSION"))
+    if warehouse not in (None, EMBEDDED):
         server.sql(f"ALTER SERVER lake OPTIONS (SET warehouse '{warehouse}')")
     server.sql("CREATE SCHEMA analytics; CREATE ROLE engine LOGIN PASSWORD 'secret'")
     for table, columns in COLUMNS.items():

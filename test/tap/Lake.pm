@@ -13,7 +13,7 @@ use PostgreSQL::Test::Cluster;
 use PostgreSQL::Test::Utils;
 use Test::More;
 
-our @EXPORT = qw(hand_over rows_in_files lakes_in_store new_lake start_worker stop_worker build_forget start_forgetful crash crash_backends outcome start_script finish_script differences troubles);
+our @EXPORT = qw(hand_over rows_in_files lakes_in_store plain_warehouse watched_directory new_lake start_worker stop_worker build_forget start_forgetful crash crash_backends outcome start_script finish_script differences troubles);
 
 my $in_files = 0;
 
@@ -30,6 +30,12 @@ my $store;
 sub lakes_in_store
 {
 	return $store //= PostgreSQL::Test::Utils::tempdir();
+}
+
+# The option for a warehouse in a new directory. A test that removes files needs one, because an embedded warehouse writes them again.
+sub plain_warehouse
+{
+	return "warehouse '" . PostgreSQL::Test::Utils::tempdir() . "'";
 }
 
 # A cluster is a copy of a template that all tests share. Within a test, each has another template, and so a system identifier of its own.
@@ -142,11 +148,19 @@ sub build_forget
 	return $dir;
 }
 
+# The directory that forget.c watches: `files` beside the data directory if the test has made that, or else that of the live ledgers.
+sub watched_directory
+{
+	my ($node) = @_;
+
+	return -d $node->basedir . '/files' ? $node->basedir . '/files' : $node->data_dir . '/bifang';
+}
+
 # Starts a server with forget.c between it and its system calls; nobody else gets it.
 sub start_forgetful
 {
 	my ($node, $dir) = @_;
-	local %ENV = (%ENV, LD_PRELOAD => "$dir/forget.so", FORGET_ROOT => $node->data_dir . '/bifang', FORGET_SHADOW => "$dir/shadow",
+	local %ENV = (%ENV, LD_PRELOAD => "$dir/forget.so", FORGET_ROOT => watched_directory($node), FORGET_SHADOW => "$dir/shadow",
 		FORGET_LOG => "$dir/calls", FORGET_FAIL => "$dir/fail", FORGET_FAULT => "$dir/fault");
 
 	$node->start;

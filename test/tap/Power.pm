@@ -6,6 +6,7 @@ use warnings;
 use Exporter 'import';
 use File::Path qw(remove_tree);
 use PostgreSQL::Test::Utils;
+use Lake qw(watched_directory);
 
 our @EXPORT = qw(lose_power);
 
@@ -65,7 +66,7 @@ sub restore
 sub lose_power
 {
 	my ($node, $dir, $luck) = @_;
-	my $root = $node->data_dir . '/bifang';
+	my $root = watched_directory($node);
 
 	rename $root, "$dir/before" or die "$root: $!";
 	mkdir "$dir/next" or die "$dir/next: $!";

@@ -13,8 +13,6 @@
 #include "storage/fd.h"
 
 #include "base/names.h"
-#include "pg/server/error.h"
-#include "pg/server/host.h"
 #include "pg/server/lists.h"
 
 /* Empty until the backend has asked for it, which it does before it gives a thread any path. */
@@ -54,24 +52,6 @@ char *
 bifang_embedded_former_root(void)
 {
 	return psprintf("%s/" BIFANG_FORMER_EMBEDDED_DIR, DataDir);
-}
-
-char *
-bifang_embedded_new_directory(void)
-{
-	for (;;)
-	{
-		const BfHost *host = bifang_host();
-		uint32 random;
-		BfPathInfo info;
-		char *dir;
-
-		BIFANG_CALL(host->random, host, &random, sizeof random);
-		dir = psprintf("%s/%08x", bifang_embedded_root(), random);
-		BIFANG_CALL(host->stat, host, dir, &info);
-		if (info.kind == BF_PATH_MISSING)
-			return dir;
-	}
 }
 
 static List *

@@ -44,8 +44,6 @@ extern const char *bifang_embedded_stored_path(const char *path);
 /* Returns the path in this database that a stored path stands for, or NULL for any other text. */
 extern char *bifang_embedded_full_path(const char *stored);
 extern char *bifang_embedded_former_root(void);
-/* Returns an unused directory for a table. */
-extern char *bifang_embedded_new_directory(void);
 /* Returns the paths (char *) of the regular files below any local directory. It fills no cache. */
 extern List *bifang_files_below(const char *dir);
 /* Returns the OIDs of the databases that have a directory. */
@@ -67,6 +65,8 @@ extern bool bifang_embedded_store_as(const char *from, const char *path);
 /* Fills the cache with all files below a directory, for a reader that is not this database. Does
  * nothing for a directory that is not embedded. */
 extern void bifang_embedded_fill_all(const char *dir);
+/* Returns an unused directory for a table. */
+extern char *bifang_embedded_new_directory(void);
 /* Removes the cached files that have no rows. Only for a standby, where no transaction writes. */
 extern void bifang_embedded_prune(void);
 

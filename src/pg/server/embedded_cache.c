@@ -127,6 +127,24 @@ bifang_embedded_fill_all(const char *dir)
 			BIFANG_CALL(fill_in_backend, path, BIFANG_MISS_PATH);
 }
 
+char *
+bifang_embedded_new_directory(void)
+{
+	for (;;)
+	{
+		const BfHost *host = bifang_host();
+		uint32 random;
+		BfPathInfo info;
+		char *dir;
+
+		BIFANG_CALL(host->random, host, &random, sizeof random);
+		dir = psprintf("%s/%08x", bifang_embedded_root(), random);
+		BIFANG_CALL(host->stat, host, dir, &info);
+		if (info.kind == BF_PATH_MISSING)
+			return dir;
+	}
+}
+
 /* A file that is being filled has no rows either. Its writer begins again. */
 void
 bifang_embedded_prune(void)

@@ -46,6 +46,16 @@ sqlstate_of(const BfError *err)
 	return ERRCODE_INTERNAL_ERROR;
 }
 
+/* pg_upgrade leaves the files of live ledgers in the old data directory. */
+static bool
+lies_in_missing_directory(const char *path)
+{
+	char dir[MAXPGPATH];
+
+	snprintf(dir, sizeof dir, "%s/bifang", DataDir);
+	return bf_path_is_below(dir, path) && access(dir, F_OK) != 0;
+}
+
 /* True if the file is named as Iceberg's data files, delete files and manifests are: with a uuid.
  */
 static bool
@@ -80,6 +90,9 @@ hint(const BfError *err)
 					   err->unverified);
 	if (err->sys_errno == EACCES && err->object[0] == '/')
 		return hint_at_permissions();
+	if (err->code == BF_ERR_NOTFOUND && lies_in_missing_directory(err->object))
+		return errhint("After pg_upgrade, copy the directory \"bifang\" from the old data "
+					   "directory, and call bifang.adopt() in each database.");
 	if (err->code == BF_ERR_CORRUPT && bifang_is_embedded(err->object))
 		return errhint("The file is a cached copy. If you remove it, it is written again from the "
 					   "database.");

@@ -86,9 +86,10 @@ bifang_in_data_directory(const char *path)
 	const char *data = bifang_real_path(DataDir);
 	size_t n = data != NULL ? strlen(data) : 0;
 
-	return bifang_is_embedded(path) ||
-		   (real != NULL && data != NULL && strncmp(real, data, n) == 0 && real[n] == '/' &&
-			same_mount(real, data));
+	if (bifang_is_embedded(path))
+		return true;
+	return real != NULL && data != NULL && strncmp(real, data, n) == 0 && real[n] == '/' &&
+		   same_mount(real, data);
 }
 
 bool

@@ -255,8 +255,8 @@ adopt_table(Adoption *a, const BifangLakeTable *row)
 		(void) take_named(a, store, offload_root, &ours, NULL);
 }
 
-/* An embedded table of an earlier release is still found in the data directory that the catalog comes from, but that is
- * about to be removed: it has to be in this one. */
+/* An embedded table of an earlier release is still found in the data directory that the catalog
+ * comes from, but that is about to be removed: it has to be in this one. */
 static const char *
 place_here(const char *metadata_path)
 {

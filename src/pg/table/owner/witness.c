@@ -133,7 +133,8 @@ bifang_is_guest(BfStore *store, const BifangLakeTable *row)
 	const char *dir = bifang_table_directory(row->metadata_location);
 	BifangMark m;
 
-	if (bifang_is_embedded(dir) || (bf_is_uri(dir) && store == NULL) || bifang_mark_read(store, dir, &m) != BIFANG_MARK_READ ||
+	if (bifang_is_embedded(dir) || (bf_is_uri(dir) && store == NULL) ||
+		bifang_mark_read(store, dir, &m) != BIFANG_MARK_READ ||
 		bifang_owner_has_released(store, dir, &m))
 		return false;
 	if (bifang_owner_is_in_cluster(m.origin))

@@ -13,16 +13,17 @@ rows_in_files();
 my $dir = build_forget();
 my $log = "$dir/calls";
 my $node = PostgreSQL::Test::Cluster->new('durable');
-my $root = $node->data_dir . '/bifang';
+my $root = $node->basedir . '/files';
 
+mkdir $root or die "$root: $!";
 $node->init;
 # Nobody but the session itself writes WAL out, so that the last sync of WAL is its COMMIT's.
 $node->append_conf('postgresql.conf', "fsync = on\nmax_prepared_transactions = 10\nwal_sync_method = fdatasync\n" .
 	"wal_writer_delay = 10s\nautovacuum = off\ncheckpoint_timeout = 1h\nbifang.ledger_size_max = '256kB'\n");
 start_forgetful($node, $dir);
-$node->safe_psql('postgres', q{
+$node->safe_psql('postgres', qq{
 	CREATE EXTENSION bifang_fdw;
-	CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw;
+	CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse '$root/lake', live_dir '$root/live/5', direct_load 'false');
 	CREATE FOREIGN TABLE t (w int, i int, n numeric(12,3), s text, ts timestamptz) SERVER lake;
 	CREATE FOREIGN TABLE p (w int, i int, s text) SERVER lake OPTIONS (partition_by 'bucket(3, w), truncate(10, i)');
 	CREATE TABLE twin (w int, i int, n numeric(12,3), s text, ts timestamptz);

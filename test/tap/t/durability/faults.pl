@@ -25,8 +25,9 @@ my %faults = (
 	power => { errno => 0, stride => 31 });
 my $dir = build_forget();
 my $node = PostgreSQL::Test::Cluster->new('faults');
-my $root = $node->data_dir . '/bifang';
+my $root = $node->basedir . '/files';
 
+mkdir $root or die "$root: $!";
 $node->init;
 $node->append_conf('postgresql.conf', "fsync = on\nrecovery_init_sync_method = syncfs\nwal_writer_delay = 10s\nautovacuum = off\njit = off\n" .
 	"shared_buffers = 8MB\nlog_statement = none\nclient_min_messages = warning\nbifang.garbage_grace = 0\nbifang.tail_limit = 1kB");
@@ -37,7 +38,7 @@ sub insert
 {
 	my ($i, $storage, $rows) = @_;
 
-	return "SET bifang.log_storage = $storage; WITH d AS (INSERT INTO done VALUES ($i)), " .
+	return "ALTER SERVER lake OPTIONS (SET log_storage '$storage'); WITH d AS (INSERT INTO done VALUES ($i)), " .
 		"x AS (INSERT INTO twin SELECT $i, md5(g::text) FROM generate_series(1, $rows) g RETURNING *) INSERT INTO t TABLE x";
 }
 
@@ -52,7 +53,8 @@ my $create = q{
 	CREATE FOREIGN TABLE t (i int, s text) SERVER lake OPTIONS (key_column 's');
 	SELECT bifang.set_property('t', 'write.metadata.previous-versions-max', '1');};
 
-$node->safe_psql('postgres', "CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw;
+$node->safe_psql('postgres', "CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw
+	OPTIONS (warehouse '$root/lake', live_dir '$root/live/5', log_storage 'files');
 	CREATE TABLE twin (i int, s text); CREATE TABLE done (i int); $create");
 
 # Returns where the fault was, and the steps that were acknowledged; nothing if there are not so many calls.

@@ -6,7 +6,7 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
-my $node = new_lake('cases', fsync => 'off', autovacuum => 'off', 'bifang.garbage_grace' => 0);
+my $node = new_lake('cases', options => plain_warehouse(), fsync => 'off', autovacuum => 'off', 'bifang.garbage_grace' => 0);
 my $equal = '0 lost, 0 invented; 0 lost, 0 invented';
 my $dir = PostgreSQL::Test::Utils::tempdir();
 my $number = 0;

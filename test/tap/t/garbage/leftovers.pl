@@ -10,7 +10,8 @@ use Lake;
 
 rows_in_files();
 
-my $node = new_lake('left');
+my $warehouse = plain_warehouse();
+my $node = new_lake('left', options => $warehouse);
 my $dir = PostgreSQL::Test::Utils::tempdir();
 mkdir "$dir/live" or die $!;
 
@@ -156,7 +157,7 @@ garbage();
 ok(-e "$live/777777", 'nobody removes it');
 system('rm', '-r', "$live/777777") == 0 or die;
 $node->safe_psql('postgres', 'CREATE DATABASE other');
-$node->safe_psql('other', q{CREATE EXTENSION bifang_fdw; SELECT setval('bifang.ledger_id_seq', 5000); CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw; CREATE FOREIGN TABLE n (i int) SERVER lake;
+$node->safe_psql('other', qq{CREATE EXTENSION bifang_fdw; SELECT setval('bifang.ledger_id_seq', 5000); CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw OPTIONS ($warehouse); CREATE FOREIGN TABLE n (i int) SERVER lake;
 	INSERT INTO n SELECT generate_series(1, 10)});
 is(sql('SELECT * FROM bifang.leftovers()'), '', 'what another database has is nobody\'s business');
 $node->safe_psql('postgres', 'DROP DATABASE other');
@@ -174,7 +175,7 @@ is(sql(q{SELECT count(*) FROM bifang.leftovers() WHERE what ~ 'dropped without p
 
 # To be rid of what a dropped database had: taken back, dropped, removed, all by the usual rules.
 $node->safe_psql('postgres', 'CREATE DATABASE other');
-$node->safe_psql('other', q{CREATE EXTENSION bifang_fdw; SELECT setval('bifang.ledger_id_seq', 9000); CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw; CREATE FOREIGN TABLE gone (i int) SERVER lake;
+$node->safe_psql('other', qq{CREATE EXTENSION bifang_fdw; SELECT setval('bifang.ledger_id_seq', 9000); CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw OPTIONS ($warehouse); CREATE FOREIGN TABLE gone (i int) SERVER lake;
 	INSERT INTO gone SELECT generate_series(1, 10); SELECT bifang.roll('gone'), bifang.offload('gone'); INSERT INTO gone VALUES (11); SELECT bifang.commit('gone')});
 $node->safe_psql('postgres', 'DROP DATABASE other');
 cmp_ok(sql(q{SELECT count(*) FROM bifang.leftovers() WHERE what ~ 'which this cluster does not have'}), '>=', 2, 'another one is dropped');

@@ -1,4 +1,4 @@
-# A catalog in another cluster than the one that it was made in: after pg_upgrade, which leaves embedded tables behind, in a
+# A catalog in another cluster than the one that it was made in: after pg_upgrade, which leaves live ledgers' files behind, in a
 # data directory that was copied elsewhere, after a reset of the control file. Nothing is written until bifang.adopt() was
 # called, and then all is there.
 use strict;
@@ -77,12 +77,12 @@ sub upgrade
 	chdir "$dir/run_$name" or die $!;
 	command_ok([ "$bin/pg_upgrade", '-U', 'postgres', '-d', $old->data_dir, '-D', $new->data_dir, '-b', $bin, '-B', $bin,
 		'-s', $new->host, '-p', $old->port, '-P', $new->port, @mode ], "pg_upgrade @mode");
-	ok(!-e $new->data_dir . '/bifang', 'which leaves embedded tables behind');
+	ok(!-e $new->data_dir . '/bifang', 'which leaves live ledgers behind');
 	$new->start;
 	return $new;
 }
 
-# Nothing may happen before the adoption; `there` tells whether the embedded lake is.
+# Nothing may happen before the adoption; `there` tells whether the live ledgers are.
 sub refuses
 {
 	my ($node, $there) = @_;
@@ -101,11 +101,11 @@ sub refuses
 			'check says what to do');
 		return;
 	}
-	like(complaint($node, 'SELECT count(*) FROM t'), qr/"bifang" of the data directory.*pg_upgrade.*bifang\.adopt/s, 'reading says what is missing');
+	like(complaint($node, 'SELECT count(*) FROM t'), qr/pg_upgrade.*directory "bifang".*bifang\.adopt/s, 'reading says what is missing');
 	my ($rc, $out, $err) = outcome($node, q{SELECT * FROM bifang.check('t')});
-	like("$out$err", qr/copy, link or move.*bifang\.adopt/s, 'so does check');
+	like("$out$err", qr/directory "bifang".*bifang\.adopt/s, 'so does check');
 	isnt("$rc $out", '0 ', 'which is not content');
-	like(complaint($node, 'SELECT bifang.adopt()'), qr/ERROR: .*missing.*DETAIL:.*bifang.*HINT:.*copy, link or move/s, 'and adoption');
+	like(complaint($node, 'SELECT bifang.adopt()'), qr/ERROR: .*missing.*DETAIL:.*bifang.*HINT:.*directory "bifang"/s, 'and adoption');
 	ok(!-e $node->data_dir . '/bifang', 'nothing is in the way of the directory');
 	return;
 }
@@ -145,7 +145,7 @@ sub goes_on
 
 my $old = fill('old');
 $old->safe_psql('postgres', 'CREATE DATABASE second');
-$old->safe_psql('second', q{CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw; CREATE FOREIGN TABLE n (i int) SERVER lake;
+$old->safe_psql('second', qq{CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse '$dir/old/wh'); CREATE FOREIGN TABLE n (i int) SERVER lake;
 	INSERT INTO n VALUES (1)});
 $old->safe_psql('second', q{CREATE TABLE keyed (id int PRIMARY KEY, note text) USING bifang; INSERT INTO keyed VALUES (1, 'lake');
 	SELECT bifang.flush('keyed'); INSERT INTO keyed VALUES (2, 'live')});
@@ -168,7 +168,7 @@ is($new->safe_psql('postgres', 'SELECT bifang.adopt() >= 0'), 't', 'marks are th
 # A copy of a database may have its turn before the original.
 $new->safe_psql('staging', 'SELECT bifang.adopt()');
 $new->safe_psql('staging', 'SELECT bifang.remove_garbage()') for 1 .. 3;
-ok(-e $new->data_dir . ($new->safe_psql('second', q{SELECT metadata_location FROM bifang.iceberg_tables WHERE table_name = 'n'}) =~ s{.*(?=/bifang/lake/)}{}rx),
+ok(-e $new->safe_psql('second', q{SELECT substr(metadata_location, 8) FROM bifang.iceberg_tables WHERE table_name = 'n'}),
 	q{a copy that adopts first leaves the original's files});
 
 # Another database whose turn it is later has left nothing.

@@ -121,15 +121,15 @@ $node->safe_psql('template1', 'DROP DATABASE postgres');
 (undef, my $out, $err) = outcome_in('heir', q{SELECT table_name, ledgers, entries, problem FROM bifang.recover('apart') ORDER BY 1});
 is($out, "Odd % name|5|810|\nx|6|820|", 'from a database that was dropped');
 like($err, qr/NOTICE: +the end of ledger \d+ is not known/, 'which could not say where ledgers end');
-is($node->safe_psql('heir', q{SELECT string_agg(table_name, ' ' ORDER BY table_name) FROM bifang.recover('lake') WHERE problem IS NULL}), 'early t2 z', 'embedded tables too');
-$node->safe_psql('heir', q{CREATE FOREIGN TABLE t (w int, i int) SERVER lake OPTIONS ("table" 't2'); CREATE FOREIGN TABLE z (w int, i int) SERVER lake OPTIONS (table 'z');
+is($node->safe_psql('heir', q{SELECT string_agg(table_name, ' ' ORDER BY table_name) FROM bifang.recover('lake') WHERE problem IS NULL}), '', 'its embedded tables have gone with it');
+$node->safe_psql('heir', q{CREATE TABLE t AS TABLE t_was; CREATE TABLE z AS TABLE z_was;
 	IMPORT FOREIGN SCHEMA public FROM SERVER apart INTO public});
 is(wrong($node, 'heir'), $all, 'all rows');
 $node->safe_psql('heir', 'SELECT bifang.adopt()');
 $node->safe_psql('heir', q{SELECT bifang.commit('x'), bifang.roll('x'), bifang.offload('x')});
 $node->safe_psql('heir', 'SELECT bifang.remove_garbage()');
 is(wrong($node, 'heir'), $all, 'all rows after that');
-is($node->safe_psql('heir', q{SELECT count(*) FROM unnest('{t,z,x}'::regclass[]) r, bifang.check(r) c}), '0', 'check');
+is($node->safe_psql('heir', q{SELECT count(*) FROM bifang.check('x')}), '0', 'check');
 
 # What can't be whole is told and left alone.
 $node->safe_psql('heir', 'DROP EXTENSION bifang_fdw CASCADE');

@@ -246,12 +246,12 @@ import_catalog(LakeImport *l)
 		(bifang_names_in(listing, dir) == NIL && !bifang_listing_knows_directory(listing, dir)))
 	{
 		if (!l->found)
-			ereport(
-				ERROR,
-				(errcode(ERRCODE_FDW_SCHEMA_NOT_FOUND),
-				 errmsg("namespace \"%s\" exists neither in catalog \"%s\" nor in warehouse "
-						"\"%s\"",
-						im->stmt->remote_schema, l->catalog, bifang_shown(im->options.found_tables))));
+			ereport(ERROR,
+					(errcode(ERRCODE_FDW_SCHEMA_NOT_FOUND),
+					 errmsg("namespace \"%s\" exists neither in catalog \"%s\" nor in warehouse "
+							"\"%s\"",
+							im->stmt->remote_schema, l->catalog,
+							bifang_shown(im->options.found_tables))));
 		return;
 	}
 	if (!im->options.own_dirs) /* the embedded warehouse has nothing that the catalog has not */
