@@ -20,7 +20,7 @@ sub metadata_bytes
 {
 	my $bytes = 0;
 
-	find(sub { $bytes += 512 * ((stat)[12] // 0) if $File::Find::dir =~ m{/metadata$}x }, $node->data_dir . '/bifang');
+	find(sub { $bytes += 512 * ((stat)[12] // 0) if $File::Find::dir =~ m{/metadata$}x }, $node->data_dir . '/base');
 	return $bytes;
 }
 

@@ -59,7 +59,7 @@ sub resources
 			"SELECT sum(pg_total_relation_size(oid))::bigint / 1024 FROM pg_class WHERE relnamespace = 'bifang'::regnamespace AND relkind = 'r'"));
 
 	no warnings 'File::Find';
-	find({ no_chdir => 1, wanted => sub { return unless -f; $r{files}++; $r{disk_kb} += (-s _) >> 10 unless /\.parquet$/ } }, $node->data_dir . '/bifang');
+	find({ no_chdir => 1, wanted => sub { return unless -f; $r{files}++; $r{disk_kb} += (-s _) >> 10 unless /\.parquet$/ } }, grep { -d } glob $node->data_dir . '/{bifang,base/*/*.bifang}');
 	return \%r;
 }
 

@@ -5,7 +5,7 @@ use Test::More;
 use Lake;
 
 plan skip_all => 'needs /proc' unless -e '/proc/self/status';
-my $node = new_lake('wide', shared_buffers => '16MB', jit => 'off');
+my $node = new_lake('wide', options => q{direct_load 'false'}, shared_buffers => '16MB', jit => 'off');
 my $peak = q{SELECT substring(pg_read_file('/proc/self/status') FROM 'VmHWM:\s*(\d+)')::int / 1024};
 
 # The output of a statement in a new backend, and that backend's peak memory in MB.

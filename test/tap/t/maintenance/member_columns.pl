@@ -58,7 +58,7 @@ sub files_with
 	my ($secret) = @_;
 	my $n = 0;
 
-	find({ no_chdir => 1, wanted => sub { $n += () = slurp_file($_) =~ /$secret/g if /\.parquet$/ } }, $node->data_dir . '/bifang');
+	find({ no_chdir => 1, wanted => sub { $n += () = slurp_file($_) =~ /$secret/g if /\.parquet$/ } }, $node->data_dir . '/base');
 	return $n;
 }
 

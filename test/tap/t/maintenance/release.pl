@@ -15,7 +15,7 @@ my $sweep = 'SELECT FROM bifang.remove_garbage();' x 2;
 
 sub sql { return $node->safe_psql('postgres', $_[0]); }
 sub states { return sql("SELECT string_agg(state::text, '' ORDER BY ledger_id) FROM bifang.ledger"); }
-sub lying { return join ' ', map { scalar(() = glob($node->data_dir . "/bifang/$_")) } qw(live/*/*/_table lake/*/_offload/* lake/*/data/*); }
+sub lying { return join ' ', map { scalar(() = glob($node->data_dir . "/$_")) } qw(bifang/live/*/*/_table base/*/*.bifang/*/_offload/* base/*/*.bifang/*/data/*); }
 sub pointer { return sql("SELECT metadata_location FROM bifang.iceberg_tables WHERE table_name = '$_[0]'") =~ s{^file://}{}r; }
 sub point { return sql("UPDATE bifang.iceberg_tables SET metadata_location = '$_[1]' WHERE table_name = '$_[0]'"); }
 sub waits { $node->poll_query_until('postgres', "SELECT count(*) = 1 FROM pg_stat_activity WHERE wait_event = 'advisory'") or die 'does not wait'; return; }

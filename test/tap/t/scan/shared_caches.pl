@@ -18,7 +18,7 @@ sub found
 	return sql(($before // '') . "EXPLAIN (ANALYZE, TIMING OFF) $query") =~ /Shared Caches:.*$counter=(\d+)/ ? $1 : 0;
 }
 
-sub settle { find(sub { utime 1e9, 1e9, $_ if /\.(parquet|bfo)$/ }, $node->data_dir . '/bifang') }
+sub settle { find(sub { utime 1e9, 1e9, $_ if /\.(parquet|bfo)$/ }, $node->data_dir . '/base') }
 
 # Twice: the second time with what the first has left.
 sub agree
@@ -61,7 +61,7 @@ cmp_ok(found('pages', 'SELECT max(s) FROM t'), '>', 0, 'pages of earlier session
 
 # A file is damaged in place and gets its old time back.
 my $path;
-find(sub { $path = $File::Find::name if /\.parquet$/ }, $node->data_dir . '/bifang');
+find(sub { $path = $File::Find::name if /\.parquet$/ }, $node->data_dir . '/base');
 sql("CREATE FOREIGN TABLE f (w int, i int) SERVER lake OPTIONS (format 'parquet', location '$path')");
 my $query = 'SELECT count(*) FROM f WHERE w = 4321';
 is(sql("$query; SELECT count(*) > 0 FROM f WHERE i = 4321"), "1\nt", 'each is the first column of its scan');

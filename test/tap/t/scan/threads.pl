@@ -51,7 +51,7 @@ unlike(sql("SET $_; EXPLAIN ANALYZE SELECT sum(n) FROM t"), qr/threads/i, "none 
 	for 'bifang.threads = off', 'max_parallel_workers_per_gather = 0', 'bifang.thread_rows_min = 200000';
 
 sql(q{CREATE FOREIGN TABLE plain (i int) SERVER lake OPTIONS (format 'parquet', location '} . $node->data_dir . q{/plain.parquet')});
-find(sub { link $_, $node->data_dir . '/plain.parquet' if /\.parquet$/ }, $node->data_dir . '/bifang');
+find(sub { link $_, $node->data_dir . '/plain.parquet' if /\.parquet$/ }, $node->data_dir . '/base');
 is(join('', map { 0 + (sql("ANALYZE plain; SET bifang.thread_rows_min = 100000; EXPLAIN ANALYZE SELECT sum(i) FROM plain WHERE i > $_") =~ /Threads/) } 5, 119000),
 	'10', 'none for a small part of a file');
 

@@ -30,7 +30,7 @@ sub figures
 		SELECT (SELECT count(*) FROM bifang.files('t')), (SELECT count(*) FROM bifang.manifests('t')), (SELECT count(*) FROM bifang.snapshots('t')),
 			(SELECT count(*) FROM bifang.ledger), (SELECT count(*) FROM bifang.tail), (SELECT sum(live_bytes) FROM bifang.lag),
 			(SELECT (pg_stat_file(replace(metadata_location, 'file://', ''))).size FROM bifang.tables WHERE table_name = 't')});
-	find(sub { if (-f && $File::Find::dir =~ m{/_?(offload|metadata)$}) { $f{"$1_files"}++; $f{"$1_bytes"} += -s _; } }, $node->data_dir . '/bifang');
+	find(sub { if (-f && $File::Find::dir =~ m{/_?(offload|metadata)$}) { $f{"$1_files"}++; $f{"$1_bytes"} += -s _; } }, $node->data_dir . '/base');
 	return \%f;
 }
 
