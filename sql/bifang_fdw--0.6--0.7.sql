@@ -51,6 +51,8 @@ ALTER TABLE bifang.stored_file ALTER path SET STORAGE PLAIN, ALTER bytes SET STO
 CREATE INDEX stored_file_idx ON bifang.stored_file (path, stored_at, part);
 COMMENT ON TABLE bifang.stored_file IS 'The files of the embedded warehouse, each in parts that fill a page.';
 REVOKE ALL ON bifang.stored_file FROM PUBLIC;
+SELECT pg_catalog.pg_extension_config_dump('bifang.stored_file', '');
+CREATE TRIGGER guard_restore BEFORE INSERT ON bifang.stored_file FOR EACH STATEMENT EXECUTE FUNCTION bifang.guard_restore();
 
 COMMENT ON FUNCTION bifang.lag_danger(regclass) IS
 	'Returns a row if an engine''s rows violate a constraint, or if a mirror or a feed has an alert. The view bifang.lag uses it.';
@@ -426,6 +428,19 @@ BEGIN
 	END LOOP;
 END $$;
 ALTER TABLE bifang.iceberg_namespace_properties ENABLE ALWAYS TRIGGER guard_row;
+
+-- Dumps with rows ---------------------------------------------------------------------------------
+
+CREATE FUNCTION bifang.dumped_position("table" regclass, consumer text) RETURNS text
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_dumped_position';
+COMMENT ON FUNCTION bifang.dumped_position(regclass, text) IS 'Returns the position that a dump with rows has for a consumer.';
+GRANT EXECUTE ON FUNCTION bifang.dumped_position(regclass, text) TO PUBLIC;
+
+CREATE FUNCTION bifang.check_dump() RETURNS boolean
+	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_check_dump';
+COMMENT ON FUNCTION bifang.check_dump() IS 'The filter that fails a dump which lacks the rows of lake tables by accident.';
+GRANT EXECUTE ON FUNCTION bifang.check_dump() TO PUBLIC;
+SELECT pg_catalog.pg_extension_config_dump('bifang.release', 'WHERE bifang.check_dump()');
 
 -- The end -----------------------------------------------------------------------------------------
 

@@ -604,6 +604,7 @@ ALTER TABLE bifang.stored_file ALTER path SET STORAGE PLAIN, ALTER bytes SET STO
 CREATE INDEX stored_file_idx ON bifang.stored_file (path, stored_at, part);
 COMMENT ON TABLE bifang.stored_file IS 'The files of the embedded warehouse, each in parts that fill a page.';
 REVOKE ALL ON bifang.stored_file FROM PUBLIC;
+SELECT pg_catalog.pg_extension_config_dump('bifang.stored_file', '');
 
 -- Dumps of version 0.1 ----------------------------------------------------------------------------
 -- Their ledgers and jobs come without table_id and catalog_name, and get the defaults at first.
@@ -691,7 +692,17 @@ CREATE TABLE bifang.release (version text NOT NULL) USING heap;
 ALTER TABLE bifang.release REPLICA IDENTITY FULL;
 COMMENT ON TABLE bifang.release IS 'The version of the extension, which tells a restore what wrote the dump.';
 INSERT INTO bifang.release VALUES ('0.7');
-SELECT pg_catalog.pg_extension_config_dump('bifang.release', '');
+
+CREATE FUNCTION bifang.dumped_position("table" regclass, consumer text) RETURNS text
+	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_dumped_position';
+COMMENT ON FUNCTION bifang.dumped_position(regclass, text) IS 'Returns the position that a dump with rows has for a consumer.';
+GRANT EXECUTE ON FUNCTION bifang.dumped_position(regclass, text) TO PUBLIC;
+
+CREATE FUNCTION bifang.check_dump() RETURNS boolean
+	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_check_dump';
+COMMENT ON FUNCTION bifang.check_dump() IS 'The filter that fails a dump which lacks the rows of lake tables by accident.';
+GRANT EXECUTE ON FUNCTION bifang.check_dump() TO PUBLIC;
+SELECT pg_catalog.pg_extension_config_dump('bifang.release', 'WHERE bifang.check_dump()');
 
 CREATE TABLE bifang.restored_table (
 	foreign_table oid PRIMARY KEY,

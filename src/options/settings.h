@@ -14,6 +14,7 @@ typedef struct BfReadSettings
 {
 	/* bifang.planner_statistics: plan with the column statistics in a table's files. */
 	bool planner_statistics;
+	bool dump_rows;
 	bool list_in_pg_tables;
 
 	/* Time travel for lake tables that have no such option of their own; "" = the current state. */

@@ -71,7 +71,7 @@ my %subfolders = (
 	ddl => [qw(options export tables columns . move utility)],
 	ingest => [qw(. capture mirror feed job)],
 	'ingest/capture' => [qw(. remote)],
-	admin => [qw(. update recovery inspect calls erase)]);
+	admin => [qw(. dump update recovery inspect calls erase)]);
 
 # The tables of source types and of catalogs name their rows, which lie in subfolders above them.
 my $kinds = 'src/pg/scan/source/kinds';

@@ -1,4 +1,4 @@
-"""A dump with rows is restored in another cluster, after the original and its warehouse are gone."""
+"""A plain dump is restored in another cluster, after the original and its warehouse are gone."""
 
 import shutil
 
@@ -14,8 +14,7 @@ def dump_and_restore(site, kind, warehouse, lose_warehouse):
         server.start()
     shop.create(original, warehouse)
     shop.fill(original, site.dice)
-    check(f"{kind}: a dump without rows warns", "warning" in original.run("pg_dump -Fc -f catalog.dump shop").lower(), True)
-    original.run("pg_dump -Fc --include-foreign-data=lake -f full.dump shop")
+    check(f"{kind}: pg_dump says", original.run("pg_dump -Fc -f full.dump shop").strip(), "")
     original.stop()
     shutil.rmtree(original.data)
     lose_warehouse()

@@ -207,6 +207,13 @@ bifang_consumer_end(const BifangOptions *o, const BifangPoint *p, Snapshot snap)
 	return bifang_position_text(&now, 1);
 }
 
+bool
+bifang_consumer_is_dumped(const BifangConsumer *c)
+{
+	return c->position != NULL &&
+		   strncmp(c->position, BIFANG_DUMPED_POSITION, strlen(BIFANG_DUMPED_POSITION)) == 0;
+}
+
 const BfPosition *
 bifang_consumer_position(const BifangConsumer *c)
 {
@@ -214,6 +221,8 @@ bifang_consumer_position(const BifangConsumer *c)
 	BfPosition *tables;
 	int32 n;
 
+	if (bifang_consumer_is_dumped(c))
+		return palloc0(sizeof *tables); /* of no table */
 	BIFANG_CALL_OF("bifang.consumer", bf_position_parse, a, c->position, &tables, &n);
 	if (n != 1)
 		ereport(ERROR, (errcode(ERRCODE_DATA_CORRUPTED),

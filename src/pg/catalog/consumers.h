@@ -27,6 +27,12 @@
 #define BIFANG_UNDONE_POSITION \
 	"It counts rows or deletes that were rolled back, lost in a failover, or are not visible yet."
 
+/*
+ * Begins the position of a consumer in a dump with rows. The number of the table's rows follows if
+ * it had read all changes. Until a restore replaces such a position, the consumer is lost.
+ */
+#define BIFANG_DUMPED_POSITION "dump:"
+
 typedef struct BifangConsumer
 {
 	int64 table_id;
@@ -72,6 +78,7 @@ extern void bifang_consumers_copy(int64 from_table_id, int64 to_table_id);
 extern void bifang_consumers_warn_of_loss(Oid relid, int64 table_id);
 /* Returns the position of a consumer that has read all of the point. */
 extern const char *bifang_consumer_end(const BifangOptions *o, const BifangPoint *p, Snapshot snap);
+extern bool bifang_consumer_is_dumped(const BifangConsumer *c);
 /* Parses the position of a consumer that has one, into the current memory context. */
 extern const BfPosition *bifang_consumer_position(const BifangConsumer *c);
 /*

@@ -102,7 +102,8 @@ bifang_restoring_unloaded(Oid relid)
 bool
 bifang_restoring_loads(const BifangRestoring *r)
 {
-	return r->state == BIFANG_RESTORING_LOADING || r->state == BIFANG_RESTORING_TWIN;
+	return r->state == BIFANG_RESTORING_DEFINED || r->state == BIFANG_RESTORING_LOADING ||
+		   r->state == BIFANG_RESTORING_TWIN;
 }
 
 bool

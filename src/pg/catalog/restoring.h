@@ -2,7 +2,8 @@
  * pg/catalog/restoring.h: rows of bifang.restoring_table: the foreign tables that are being
  * restored.
  *
- * A dump's CREATE FOREIGN TABLE begins the state, and pg/ddl/tables/restore.h says what it means.
+ * A dump's CREATE TABLE begins the state DEFINED (pg/ddl/tables/dumped.h). Its CREATE FOREIGN TABLE
+ * begins the others, and pg/ddl/tables/restore.h says what they mean.
  *
  *   CREATE --> AWAITING or KEPT --the dump's rows--> LOADING or SECOND
  *              TWIN, between those, until its own rows or those of a twin arrive
@@ -23,6 +24,7 @@
 #include "nodes/pg_list.h"
 #include "storage/itemptr.h"
 
+#define BIFANG_RESTORING_DEFINED 'n' /* the dump has defined a new lake table for its rows */
 /* the table has no lake table yet, or only the one in the dump's catalog */
 #define BIFANG_RESTORING_AWAITING 'a'
 #define BIFANG_RESTORING_KEPT 'k'	 /* the lake table existed before the restore */

@@ -30,8 +30,10 @@
 #include "pg/ddl/columns/retention.h"
 #include "pg/ddl/columns/subcommands.h"
 #include "pg/ddl/options/alter.h"
+#include "pg/ddl/tables/bind.h"
 #include "pg/ddl/tables/comments.h"
 #include "pg/ddl/tables/drop.h"
+#include "pg/ddl/tables/dumped.h"
 #include "pg/ddl/tables/feed_checks.h"
 #include "pg/ddl/tables/indexes.h"
 #include "pg/ddl/tables/primary_key.h"
@@ -45,6 +47,7 @@
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 
+PG_FUNCTION_INFO_V1(bifang_on_create_foreign_table);
 PG_FUNCTION_INFO_V1(bifang_on_table_command);
 
 typedef struct Altered
@@ -225,5 +228,21 @@ bifang_on_table_command(PG_FUNCTION_ARGS)
 		bifang_comment_note((const CommentStmt *) trigger->parsetree);
 	else
 		end_command(trigger->parsetree);
+	PG_RETURN_NULL();
+}
+
+Datum
+bifang_on_create_foreign_table(PG_FUNCTION_ARGS)
+{
+	bifang_check_event(fcinfo, "bifang.on_create_foreign_table()");
+	bifang_foreach_oid (relid,
+						IsBinaryUpgrade ? NIL : bifang_tables_of_event(CMDTAG_CREATE_FOREIGN_TABLE))
+	{
+		if (bifang_dumped_create(relid))
+			continue;
+		bifang_bind_new(relid);
+		if (bifang_restore_creates(relid))
+			bifang_dumped_pause_feed(relid);
+	}
 	PG_RETURN_NULL();
 }

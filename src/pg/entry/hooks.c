@@ -22,6 +22,8 @@
 #include "pg/catalog/point.h"
 #include "pg/catalog/write_guard.h"
 #include "pg/ddl/events.h"
+#include "pg/ddl/tables/dumped_readers.h"
+#include "pg/ddl/tables/probe.h"
 #include "pg/ddl/utility/utility.h"
 #include "pg/dml/hooks.h"
 #include "pg/facade/calls.h"
@@ -81,12 +83,20 @@ on_plan(Query *query, BIFANG_PLAN_PARAMETERS)
 	const BifangPlanner planner = {next_planner != NULL ? next_planner : standard_planner,
 								   BIFANG_PLAN_ARGUMENTS};
 	const int level = NewGUCNestLevel(); /* ends the setting of on_relation_info */
-	Query *unplanned = bifang_binding_prepare(query, params);
+	const Oid dumped = bifang_utility_dumped_table();
+	BifangIdentitySwitch caller = {0};
 	List *partitions = NIL;
+	Query *unplanned;
 	PlannedStmt *stmt;
 
+	query = bifang_dump_answer(query);
+	unplanned = bifang_binding_prepare(query, params);
 	bifang_utility_translate_conflict(query, &partitions);
+	if (OidIsValid(dumped))
+		caller = bifang_probe_begin(dumped);
 	stmt = bifang_plan_statement(query, &planner);
+	if (OidIsValid(dumped))
+		bifang_become_again(caller);
 	bifang_binding_keep(stmt, unplanned, options);
 	stmt->relationOids = list_concat(stmt->relationOids, partitions);
 	bifang_replace_calls(stmt);
@@ -235,13 +245,23 @@ rewrite_plan(QueryDesc *query, int eflags)
 	return cxt;
 }
 
+/* No trigger tells of the rows that a restore with --disable-triggers loads. */
+static void
+follow_restore(const PlannedStmt *stmt)
+{
+	const Oid target = bifang_dump_target();
+
+	bifang_dump_follow(stmt);
+	if (OidIsValid(target))
+		bifang_dumped_readers_note(target);
+}
+
 static void
 start_executor(QueryDesc *query, int eflags)
 {
 	MemoryContext plan_cxt;
 
-	bifang_warn_of_dump();
-	bifang_dump_follow(query->plannedstmt);
+	follow_restore(query->plannedstmt);
 	bifang_dumps_note_statement(query->plannedstmt);
 	plan_cxt = rewrite_plan(query, eflags);
 	bifang_change_start_executor(query, eflags,
@@ -265,11 +285,17 @@ run_executor(QueryDesc *query, BIFANG_RUN_PARAMETERS)
 	const bool runs_alone = (bifang_row_use != BIFANG_ROWS_RETURNED || bifang_setters_exist()) &&
 							query->plannedstmt->parallelModeNeeded && bifang_travel_is_on();
 	const int level = runs_alone ? NewGUCNestLevel() : 0;
+	const Oid dumped = bifang_utility_dumped_table();
+	BifangIdentitySwitch caller = {0};
 
 	if (runs_alone)
 		bifang_capture_set("max_parallel_workers", "0");
+	if (OidIsValid(dumped))
+		caller = bifang_become_owner(dumped);
 	bifang_change_run_executor(query, BIFANG_RUN_ARGUMENTS,
 							   next_run != NULL ? next_run : standard_ExecutorRun);
+	if (OidIsValid(dumped))
+		bifang_become_again(caller);
 	if (runs_alone)
 		AtEOXact_GUC(true, level);
 }
@@ -310,7 +336,7 @@ run_utility(PlannedStmt *planned, const char *text, bool is_read_only,
 
 	bifang_check_utility_role(planned->utilityStmt);
 	bifang_utility_check_preloading(planned->utilityStmt);
-	bifang_dump_follow(planned);
+	follow_restore(planned);
 	if (IsA(planned->utilityStmt, CallStmt))
 		planned = bifang_replace_arguments(planned);
 	if (IsA(planned->utilityStmt, VacuumStmt))

@@ -10,6 +10,8 @@
 #include "executor/executor.h"
 
 #include "pg/catalog/restoring.h"
+#include "pg/ddl/tables/dumped.h"
+#include "pg/ddl/tables/probe.h"
 #include "pg/ddl/tables/restore.h"
 #include "pg/dml/change/statements.h"
 #include "pg/dml/writes.h"
@@ -236,9 +238,17 @@ bifangEndForeignModify(EState *estate, ResultRelInfo *rri)
 void
 bifangExecForeignTruncate(List *rels, DropBehavior behavior, bool restart_seqs)
 {
+	List *filled = NIL;
+
+	/* A parallel restore truncates each new table before it loads it, also a read-only one. */
 	bifang_foreach (RelationData, rel, rels)
+		if (!bifang_dumped_awaits_rows(RelationGetRelid(rel)) ||
+			bifang_has_any_row(RelationGetRelid(rel)))
+			filled = lappend(filled, rel);
+	bifang_foreach (RelationData, rel, filled)
 		bifang_restore_end(RelationGetRelid(rel));
-	bifang_truncate(rels, statement_rules());
+	if (filled != NIL)
+		bifang_truncate(filled, statement_rules());
 }
 
 void

@@ -13,9 +13,11 @@
 #include "access/xact.h"
 #include "utils/resowner.h"
 
+#include "pg/admin/hooks.h"
 #include "pg/catalog/remote/remote.h"
 #include "pg/catalog/remote/remote_connection.h"
 #include "pg/ddl/tables/comments.h"
+#include "pg/ddl/tables/dumped_readers.h"
 #include "pg/dml/hooks.h"
 #include "pg/ingest/hooks.h"
 #include "pg/outside/outside.h"
@@ -31,6 +33,7 @@ static void
 before_commit(void)
 {
 	/* Steps that an abort can take back. */
+	bifang_dumped_readers_before_commit();
 	bifang_comments_before_commit();
 	bifang_slots_persist();
 	bifang_delivery_prepare();
@@ -52,6 +55,7 @@ before_prepare(void)
 {
 	bifang_slots_refuse_prepare();
 	bifang_outboxes(BIFANG_OUTBOX_REFUSE_PREPARE, InvalidSubTransactionId);
+	bifang_dumped_readers_before_commit();
 	bifang_comments_before_commit();
 	bifang_writes_make_durable();
 	bifang_embedded_store_changes();
@@ -74,6 +78,8 @@ after_end(XactEvent event)
 {
 	bifang_slots_end(event != XACT_EVENT_ABORT);
 	bifang_comments_end();
+	bifang_dumped_readers_end();
+	bifang_dump_end();
 	bifang_remote_forget_pointers();
 	/* A load's threads stop before an abort removes the files that they write. */
 	bifang_loads_free();

@@ -100,6 +100,15 @@ inserts_values(const PlannedStmt *stmt)
 		   (IsA(source, ValuesScan) || (IsA(source, Result) && outerPlan(source) == NULL));
 }
 
+bool
+bifang_dump_defines_table(const CreateStmt *create)
+{
+	bifang_foreach (const DefElem, option, create->options)
+		if (strcmp(option->defname, BIFANG_DUMPED_VERSION) == 0)
+			return true;
+	return false;
+}
+
 static BifangDumpForm
 form_of_utility(const PlannedStmt *stmt)
 {
@@ -116,6 +125,9 @@ form_of_utility(const PlannedStmt *stmt)
 					   : BIFANG_DUMP_NONE;
 		case T_CreateForeignTableStmt:
 			return form_of_create((const CreateForeignTableStmt *) node, stmt);
+		case T_CreateStmt:
+			return bifang_dump_defines_table((const CreateStmt *) node) ? BIFANG_DUMP_OTHER
+																		: BIFANG_DUMP_NONE;
 		case T_AlterTableStmt: return form_of_alter((const AlterTableStmt *) node);
 		case T_CopyStmt: /* The script in a tar archive names files. */
 			return copy->is_from && copy->options == NIL ? BIFANG_DUMP_ROWS : BIFANG_DUMP_NONE;
@@ -137,17 +149,25 @@ bifang_dump_form(void)
 	return stmt != NULL && inserts_values(stmt) ? BIFANG_DUMP_ROWS : BIFANG_DUMP_NONE;
 }
 
+Oid
+bifang_dump_target(void)
+{
+	const PlannedStmt *stmt = typed_statement();
+
+	if (stmt == NULL || bifang_dump_form() != BIFANG_DUMP_ROWS)
+		return InvalidOid;
+	return stmt->utilityStmt != NULL
+			   ? RangeVarGetRelid(((const CopyStmt *) stmt->utilityStmt)->relation, NoLock, true)
+			   : rt_fetch(bifang_plan_first_target(stmt), stmt->rtable)->relid;
+}
+
 bool
 bifang_dump_loads(Oid relid)
 {
-	const PlannedStmt *stmt = typed_statement();
-	Oid target;
+	const Oid target = bifang_dump_target();
 
-	if (stmt == NULL || bifang_dump_form() != BIFANG_DUMP_ROWS)
+	if (!OidIsValid(target))
 		return false;
-	target = stmt->utilityStmt != NULL
-				 ? RangeVarGetRelid(((const CopyStmt *) stmt->utilityStmt)->relation, NoLock, true)
-				 : rt_fetch(bifang_plan_first_target(stmt), stmt->rtable)->relid;
 	return target == relid || (get_rel_relispartition(relid) &&
 							   list_member_oid(get_partition_ancestors(relid), target));
 }

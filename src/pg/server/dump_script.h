@@ -11,7 +11,11 @@
 
 #include "postgres.h"
 
+#include "nodes/parsenodes.h"
 #include "nodes/plannodes.h"
+
+/* The parameter that marks a dump's CREATE TABLE of a lake table. Its value is the release. */
+#define BIFANG_DUMPED_VERSION "bifang.dump"
 
 typedef enum BifangDumpForm
 {
@@ -31,6 +35,10 @@ typedef enum BifangDumpForm
 
 /* Returns which of pg_dump's statement forms the client's running statement has. */
 extern BifangDumpForm bifang_dump_form(void);
+/* True if the statement has the parameter BIFANG_DUMPED_VERSION. */
+extern bool bifang_dump_defines_table(const CreateStmt *create);
+/* Returns the table into which the client's statement loads rows as a dump does, or InvalidOid. */
+extern Oid bifang_dump_target(void);
 /*
  * True if the running statement loads rows as a dump does (BIFANG_DUMP_ROWS), into this table or
  * into a table of which it is a partition.

@@ -13,6 +13,7 @@
 extern BfSettings bifang_settings;
 
 #define bifang_planner_statistics (bifang_settings.reading.planner_statistics)
+#define bifang_dump_rows (bifang_settings.reading.dump_rows)
 #define bifang_list_in_pg_tables (bifang_settings.reading.list_in_pg_tables)
 #define bifang_as_of_snapshot (bifang_settings.reading.as_of_snapshot)
 #define bifang_as_of_timestamp (bifang_settings.reading.as_of_timestamp)

@@ -69,7 +69,9 @@ bifang_guard_restore(PG_FUNCTION_ARGS)
 		ereport(ERROR, (errcode(ERRCODE_E_R_I_E_TRIGGER_PROTOCOL_VIOLATED),
 						errmsg("bifang.guard_restore() must be called as trigger")));
 	relid = RelationGetRelid(((const TriggerData *) fcinfo->context)->tg_relation);
-	if (!bifang_dump_loads(relid))
+	/* Their rows find their tables by name (pg/ddl/tables/dumped_readers.h). */
+	if (!bifang_dump_loads(relid) || relid == bifang_rows_relid("consumer") ||
+		relid == bifang_rows_relid("feed_state"))
 		return PointerGetDatum(NULL);
 	/* A job that makes lake tables locks these two in its turn, so waiting here would deadlock. */
 	if (relid != bifang_rows_relid("catalog") && relid != bifang_rows_relid("catalog_share"))

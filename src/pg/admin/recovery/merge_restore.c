@@ -16,6 +16,7 @@
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/tables/ownership.h"
 #include "pg/catalog/write_guard.h"
+#include "pg/ddl/tables/dumped.h"
 #include "pg/ddl/tables/renew.h"
 #include "pg/server/dump_script.h"
 #include "pg/server/lists.h"
@@ -55,6 +56,12 @@ merge_table(const TriggerData *trigger)
 	if (!bifang_catalog_find_table(value_of(trigger, "catalog_name"), &name, NULL, &row) ||
 		!bifang_restoring_made(row.id) || bifang_catalog_table_now(id, &other))
 		return trigger->tg_trigtuple;
+	if (bifang_dumped_awaits_rows(bifang_lake_writer(&row)))
+		ereport(ERROR,
+				(errcode(ERRCODE_DUPLICATE_TABLE),
+				 errmsg("lake table %s.%s was created for a dump with rows", row.ns, row.name),
+				 errhint("Dump the schema and the data with the same value of "
+						 "bifang.dump_rows.")));
 	bifang_replaced_add(id, row.id);
 	return NULL;
 }

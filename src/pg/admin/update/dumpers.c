@@ -25,7 +25,7 @@ enum
 #define DUMPED_MAX 8
 
 /* The tables and sequences that each release began to dump. All others came with 0.6. */
-static const char *const dumped_since[BIFANG_RELEASE_0_6][DUMPED_MAX] = {
+static const char *const dumped_since[BIFANG_RELEASE_CURRENT + 1][DUMPED_MAX] = {
 	[BIFANG_RELEASE_0_1] = {"iceberg_tables", "iceberg_namespace_properties", "ledger", "append",
 							"job", "ledger_id_seq", "job_id_seq"},
 	[BIFANG_RELEASE_0_2] = {"iceberg_tables_table_id_seq", "catalog", "catalog_share", "tail",
@@ -33,7 +33,8 @@ static const char *const dumped_since[BIFANG_RELEASE_0_6][DUMPED_MAX] = {
 	[BIFANG_RELEASE_0_3] = {"bad_record", "mirror", "primary_key", "table_alias", "dropped_table",
 							"catalog_intent", "catalog_intent_id_seq"},
 	[BIFANG_RELEASE_0_4] = {"release", "row_mark", "schema_mirror", "schema_mirror_table"},
-	[BIFANG_RELEASE_0_5] = {"last_file"}};
+	[BIFANG_RELEASE_0_5] = {"last_file"},
+	[BIFANG_RELEASE_0_7] = {"stored_file"}};
 
 int
 bifang_release_of_dumped(const char *name)

@@ -76,7 +76,6 @@
 #include "pg/table/write/partition.h"
 
 PG_FUNCTION_INFO_V1(bifang_on_alter_foreign_table);
-PG_FUNCTION_INFO_V1(bifang_on_create_foreign_table);
 PG_FUNCTION_INFO_V1(bifang_on_import_foreign_schema);
 
 /* Columns ------------------------------------------------------------------------------------- */
@@ -418,8 +417,8 @@ complete_binding(BifangOptions *o, BifangLakeTable *row, bool existed)
 		follow_location(o->relid);
 }
 
-static void
-bind_table(Oid relid)
+void
+bifang_bind_new(Oid relid)
 {
 	const bool is_dumped = bifang_restore_creates(relid);
 	const bool creates = bifang_create_on_ddl && !is_dumped;
@@ -602,19 +601,21 @@ bifang_bind_as_dumped(const List *tables, Oid writer, BifangLakeTable *row)
 	bifang_comments_publish(writer);
 }
 
-Datum
-bifang_on_create_foreign_table(PG_FUNCTION_ARGS)
+void
+bifang_bind_as_defined(Oid relid, const char *definition, BifangLakeTable *row)
 {
-	List *tables;
+	BifangOptions o;
 
-	bifang_check_event(fcinfo, "bifang.on_create_foreign_table()");
-	if (!IsBinaryUpgrade)
-	{
-		tables = bifang_tables_of_event(CMDTAG_CREATE_FOREIGN_TABLE);
-		bifang_foreach_oid (relid, tables)
-			bind_table(relid);
-	}
-	PG_RETURN_NULL();
+	bifang_options_get(relid, &o);
+	if (definition != NULL)
+		bifang_make_defined_table(&o, definition);
+	else
+		(void) bifang_make_table(&o, bifang_columns_with_ids(relid),
+								 o.partition_by == NULL ? NIL
+														: bifang_partition_split(o.partition_by));
+	if (!bifang_lookup_now(&o, row))
+		elog(ERROR, "lake table %s.%s vanished", o.ns, o.table);
+	complete_binding(&o, row, false);
 }
 
 /* A second name may show another column of its lake table, but neither add one nor change the

@@ -21,4 +21,12 @@ extern void bifang_bind_by_names(Oid relid, const BifangLakeTable *row);
 extern void
 bifang_check_lake_type(BfLakeType lake_type, const BfField *field, const BifangLakeTable *row);
 
+/* Does for a new foreign table of the wrapper what the head of bind.c says. */
+extern void bifang_bind_new(Oid relid);
+/*
+ * Makes the lake table of a new foreign table, with the field ids that its columns have.
+ * `definition` is that of a dump (dumped.h), or NULL.
+ */
+extern void bifang_bind_as_defined(Oid relid, const char *definition, BifangLakeTable *row);
+
 #endif

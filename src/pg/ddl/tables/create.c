@@ -22,6 +22,7 @@
 #include "utils/rel.h"
 
 #include "iceberg/commit/commit_thin.h"
+#include "iceberg/commit/empty_copy.h"
 #include "iceberg/commit/identify.h"
 #include "iceberg/table/history.h"
 #include "iceberg/table/private.h"
@@ -473,6 +474,43 @@ bifang_lookup_or_attach(const BifangOptions *o, BifangLakeTable *row)
 	return found;
 }
 
+static void
+check_new_table(const BifangOptions *o, const BifangLakeTable *row)
+{
+	bifang_require_preloading("lake tables");
+	bifang_options_check_write(o);
+	bifang_catalog_check_adopted();
+	bifang_catalog_check_names(row);
+	bifang_check_name_claims(o, (BifangName){o->ns, o->table});
+}
+
+void
+bifang_make_defined_table(const BifangOptions *o, const char *definition)
+{
+	BifangLakeTable row = {.catalog = o->catalog_name, .ns = o->ns, .name = o->table};
+	BfArena *arena = bifang_arena(CurrentMemoryContext, "new table", BIFANG_ARENA_MAX_METADATA);
+	BfStore *store = bifang_store_of_owner(o);
+	BfIceProperties fresh;
+	const char *metadata_path;
+	BfIceIdentifier key;
+	BfSchema schema;
+
+	check_new_table(o, &row);
+	fresh = bifang_default_properties(o);
+	row.catalog = bifang_catalog_claim(o);
+	BIFANG_CALL(bf_ice_create_defined, arena, store, definition, new_directory(o, o->warehouse),
+				&fresh, &metadata_path);
+	bifang_remove_on_abort(metadata_path, 2);
+	bifang_enter_table(o, &row, metadata_path, true);
+	/* The key's fields become required, but only in this copy. */
+	schema = *bifang_lake_table(CurrentMemoryContext, store, metadata_path)->schema;
+	schema.fields =
+		bifang_copy_bytes(schema.fields, (Size) schema.n_fields * sizeof *schema.fields);
+	key = bifang_primary_key_of_new(o, &schema);
+	if (key.n > 0)
+		bifang_primary_key_begin(row.id, &key, &schema);
+}
+
 const char *
 bifang_make_table(const BifangOptions *o, BifangNewColumns *columns, List *partition_by)
 {
@@ -486,11 +524,7 @@ bifang_make_table(const BifangOptions *o, BifangNewColumns *columns, List *parti
 	BfIceSpec *spec;
 	BfError err = {0};
 
-	bifang_require_preloading("lake tables");
-	bifang_options_check_write(o);
-	bifang_catalog_check_adopted();
-	bifang_catalog_check_names(&row);
-	bifang_check_name_claims(o, (BifangName){o->ns, o->table});
+	check_new_table(o, &row);
 	check_duplicates(schema);
 	if (o->table_location != NULL && !bifang_options_outside(o))
 		ereport(ERROR,

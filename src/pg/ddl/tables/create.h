@@ -29,6 +29,8 @@ extern void bifang_tell_of_decimal_as_text(const BfField *f, Oid typid, BfLakeTy
  * `partition_by` as in pg/table/write/partition.h. Returns the uuid. */
 extern const char *
 bifang_make_table(const BifangOptions *o, BifangNewColumns *columns, List *partition_by);
+/* The same in the built-in catalog, from a definition (iceberg/commit/empty_copy.h). */
+extern void bifang_make_defined_table(const BifangOptions *o, const char *definition);
 /* Inserts the catalog row. Its name becomes the table's SQL name (names.h). */
 extern void bifang_add_to_catalog(BifangLakeTable *row);
 /* Raises when the catalog has such a table; *row is then as bifang_catalog_lookup leaves it. */

@@ -10,6 +10,7 @@
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/tables/bound.h"
 #include "pg/catalog/tables/ownership.h"
+#include "pg/ddl/tables/dumped_readers.h"
 #include "pg/ddl/tables/lifecycle.h"
 #include "pg/ddl/tables/probe.h"
 #include "pg/ddl/tables/renew.h"
@@ -254,7 +255,10 @@ bifang_restore_sink(Relation rel, bool whole_table)
 		bifang_restore_end(relid);
 		return NULL;
 	}
+	bifang_dumped_readers_note(relid);
 	r = bifang_renew_state(relid);
+	if (r != NULL && r->state == BIFANG_RESTORING_DEFINED)
+		return NULL;
 	if (r != NULL && r->state == BIFANG_RESTORING_KEPT && !whole_table && !inserts_replace(r))
 		check_insert(relid);
 	r = bifang_renew_detach_past(r);

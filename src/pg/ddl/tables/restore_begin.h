@@ -13,4 +13,10 @@ extern bool bifang_restore_creates(Oid relid);
  */
 extern void bifang_restore_begin(Oid relid);
 
+/*
+ * True if the rows of a dump's catalog can follow this new table: the catalog has no lake tables
+ * but those that the same restore has made.
+ */
+extern bool bifang_restore_takes_catalog(Oid relid);
+
 #endif

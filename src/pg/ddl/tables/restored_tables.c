@@ -16,6 +16,7 @@ typedef struct Kept
 	int64 table_id;
 	Oid user;
 	bool was_managed;
+	bool by_drop_table;
 } Kept;
 
 static List *kept_tables; /* Kept *, newest first */
@@ -23,15 +24,15 @@ static List *kept_tables; /* Kept *, newest first */
 bool
 bifang_restored_table_note(const BifangLakeTable *row, bool managed)
 {
-	const Kept kept = {row->id, GetUserId(), managed};
+	const Kept kept = {row->id, GetUserId(), managed, !bifang_dump_drops_foreign_table()};
 	MemoryContext old;
 
-	if (!bifang_dump_drops_foreign_table())
+	if (bifang_dump_form() != BIFANG_DUMP_DROP || (kept.by_drop_table && managed))
 		return false;
 	old = MemoryContextSwitchTo(TopMemoryContext);
 	kept_tables = lcons(memcpy(palloc(sizeof kept), &kept, sizeof kept), kept_tables);
 	MemoryContextSwitchTo(old);
-	return true;
+	return !kept.by_drop_table;
 }
 
 bool
@@ -48,6 +49,15 @@ bifang_restored_table_was_managed(const BifangLakeTable *row)
 {
 	bifang_foreach (const Kept, k, bifang_dump_form() != BIFANG_DUMP_NONE ? kept_tables : NIL)
 		if (k->table_id == row->id && k->was_managed)
+			return true;
+	return false;
+}
+
+bool
+bifang_restored_table_is_replaced(const BifangLakeTable *row)
+{
+	bifang_foreach (const Kept, k, kept_tables)
+		if (k->table_id == row->id && k->by_drop_table && k->user == GetUserId())
 			return true;
 	return false;
 }

@@ -22,4 +22,7 @@ extern bool bifang_restored_table_was_managed(const BifangLakeTable *row);
 /* Raises if a script binds a new foreign table to the rows of a managed one that it has dropped. */
 extern void bifang_restored_table_check(const BifangLakeTable *row);
 
+/* True if a dump's DROP TABLE in this session has left the lake table, which was not managed. */
+extern bool bifang_restored_table_is_replaced(const BifangLakeTable *row);
+
 #endif

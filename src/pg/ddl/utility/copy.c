@@ -225,6 +225,8 @@ bifang_utility_copy(const BifangUtility *u, Node *stmt)
 	DefElem *format = format_of(copy);
 	const bool reads_ours = !copy->is_from && OidIsValid(bifang_utility_table(copy->relation));
 
+	if (bifang_utility_dump_copy(u, copy))
+		return true;
 	if (format != NULL && format->arg != NULL &&
 		pg_strcasecmp(defGetString(format), PARQUET_OPTION) == 0)
 	{

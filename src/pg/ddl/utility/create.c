@@ -20,6 +20,7 @@
 #include "pg/catalog/option/options.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/ddl/tables/comments.h"
+#include "pg/ddl/tables/dumped.h"
 #include "pg/server/cache.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
@@ -277,6 +278,21 @@ method_of_parent(const CreateStmt *stmt)
 	return tuple != NULL ? get_am_name(((Form_pg_class) GETSTRUCT(tuple))->relam) : NULL;
 }
 
+static void
+create_dumped(const BifangUtility *u, CreateStmt *create)
+{
+	bifang_dumped_expect(bifang_dumped_take(create));
+	PG_TRY();
+	{
+		bifang_utility_create_lake(u, create, NULL);
+	}
+	PG_FINALLY();
+	{
+		bifang_dumped_expect(NULL);
+	}
+	PG_END_TRY();
+}
+
 bool
 bifang_utility_create(const BifangUtility *u, Node *stmt)
 {
@@ -298,6 +314,11 @@ bifang_utility_create(const BifangUtility *u, Node *stmt)
 							 : "Write USING " METHOD
 							   " for each partition. For one table with Iceberg's partitions, "
 							   "write WITH (partition_by = 'day(column)')."});
+		return true;
+	}
+	if (bifang_dump_defines_table(create))
+	{
+		create_dumped(u, create);
 		return true;
 	}
 	if (create->accessMethod == NULL)

@@ -4,6 +4,7 @@
 #include "pg/ddl/utility/utility.h"
 
 #include "pg/ddl/utility/internal.h"
+#include "pg/server/dump_script.h"
 #include "pg/server/preload.h"
 #include "pg/server/version.h"
 
@@ -28,6 +29,8 @@ static const struct
 					{T_ReassignOwnedStmt, bifang_utility_roles},
 					{T_DropOwnedStmt, bifang_utility_roles},
 					{T_DropRoleStmt, bifang_utility_roles},
+					{T_DeclareCursorStmt, bifang_utility_dump_declare},
+					{T_FetchStmt, bifang_utility_dump_fetch},
 					{T_CopyStmt, bifang_utility_copy}};
 
 BifangTranslation
@@ -38,6 +41,8 @@ bifang_utility_translation(const Node *stmt)
 		return bifang_utility_ignore_index;
 	if (IsA(stmt, RenameStmt) && ((const RenameStmt *) stmt)->renameType == OBJECT_ROLE)
 		return bifang_utility_roles;
+	if ((IsA(stmt, DeclareCursorStmt) || IsA(stmt, FetchStmt)) && !bifang_is_dumping())
+		return NULL;
 	if (bifang_repack_target(stmt) != NULL)
 		return bifang_utility_repack;
 	for (int i = 0; i < (int) lengthof(translations); i++)

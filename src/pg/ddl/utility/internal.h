@@ -209,4 +209,9 @@ extern bool bifang_utility_roles(const BifangUtility *u, Node *stmt);
 
 extern bool bifang_utility_repack(const BifangUtility *u, Node *stmt);
 
+/* dump_reads.c: each returns false unless the statement is one by which pg_dump reads rows. */
+extern bool bifang_utility_dump_copy(const BifangUtility *u, CopyStmt *copy);
+extern bool bifang_utility_dump_declare(const BifangUtility *u, Node *stmt);
+extern bool bifang_utility_dump_fetch(const BifangUtility *u, Node *stmt);
+
 #endif

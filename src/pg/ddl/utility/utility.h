@@ -43,4 +43,7 @@ extern void bifang_utility_pass(const BifangUtility *u, void *stmt);
  */
 extern void bifang_utility_translate_conflict(Query *query, List **seen);
 
+/* Returns the lake table whose rows the running statement dumps, or InvalidOid. */
+extern Oid bifang_utility_dumped_table(void);
+
 #endif

@@ -23,6 +23,7 @@
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
+#include "pg/server/version.h"
 
 /* Setting up ---------------------------------------------------------------------------------- */
 
@@ -60,7 +61,7 @@ bifang_modify_verb(CmdType operation)
 static bool
 gets_rows_of_dump(Oid relid)
 {
-	return bifang_dump_loads(relid) && bifang_restoring_find(relid) != NULL;
+	return bifang_dump_loads(relid) && bifang_restoring_find(relid) != NULL && bifang_owns_relation(relid, GetUserId());
 }
 
 void

@@ -6,6 +6,8 @@ use Test::More;
 use JSON::PP;
 use Lake;
 
+local $ENV{PGOPTIONS} = '-c bifang.dump_rows=off';
+
 my $node = new_lake('stay', fsync => 'off', client_min_messages => 'warning');
 my $dir = PostgreSQL::Test::Utils::tempdir();
 

@@ -9,6 +9,8 @@ use Peer;
 use RestCatalog;
 use StorePeer qw(start_store store_script);
 
+local $ENV{PGOPTIONS} = '-c bifang.dump_rows=off';
+
 my $dir = PostgreSQL::Test::Utils::tempdir();
 my $url = start_store();
 my $node = new_lake('faults', options => "warehouse '$dir/lake'", init => [ allows_streaming => 1 ], fsync => 'off', jit => 'off', autovacuum => 'off',

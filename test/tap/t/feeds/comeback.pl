@@ -30,9 +30,11 @@ for my $schema (qw(public apps))
 {
 	sql('CREATE SCHEMA apps; ALTER TABLE a SET SCHEMA apps') if $schema eq 'apps';
 	$node->safe_psql('postgres', "CREATE DATABASE $schema");
-	$node->psql($schema, (run_command([ 'pg_dump', '--include-foreign-data=lake', $node->connstr('postgres') ]))[0]);
-	is($node->safe_psql($schema, "SELECT array_agg(id ORDER BY id) FROM $schema.a; SELECT name, alert FROM bifang.consumers"), "{0,1,2}\nc|lost",
-		"a dump with the rows of schema $schema has each record once, and names its lost consumers");
+	$node->psql($schema, (run_command([ 'pg_dump', $node->connstr('postgres') ]))[0]);
+	is($node->safe_psql($schema, "SELECT array_agg(id ORDER BY id) FROM $schema.a; SELECT count(*) FROM ONLY $schema.a"), "{0,1,2}\n2",
+		"a dump of schema $schema has each record once");
+	is($node->safe_psql($schema, "ALTER FOREIGN TABLE a_topic OPTIONS (DROP feed_paused); SELECT bifang.ingest('$schema.a');
+		SELECT data FROM bifang.consume(NULL::$schema.a, 'c')"), "1\n(0)", '... and its feed and its consumer go on');
 }
 sql('ALTER TABLE apps.a SET SCHEMA public; DROP DATABASE apps; DROP DATABASE public');
 sql('DROP EXTENSION bifang_fdw CASCADE');

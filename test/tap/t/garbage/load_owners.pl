@@ -7,6 +7,8 @@ use Test::More;
 use Lake;
 use Peer qw(open_session said);
 
+local $ENV{PGOPTIONS} = '-c bifang.dump_rows=off';
+
 my $dir = PostgreSQL::Test::Utils::tempdir();
 my $node = new_lake('original', options => "warehouse '$dir/lake'", init => [ allows_streaming => 1 ], fsync => 'off', 'bifang.garbage_grace' => 0,
 	'bifang.worker_naptime' => 1);

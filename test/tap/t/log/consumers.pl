@@ -110,8 +110,8 @@ sql(q{UPDATE source SET v = 3 WHERE id = 1; SELECT bifang.ingest('m')});
 is(consume('m'), '-1(1,1) 1(1,3)', 'a mirror has consumers');
 sql(q{DROP FOREIGN TABLE m; INSERT INTO r VALUES (9); CREATE DATABASE restored});
 
-$node->safe_psql('restored', (run_command([ 'pg_dump', $node->connstr('postgres') ]))[0]);
-is($node->safe_psql('restored', read_of('r')), '1(9,,)', 'a dump has the position');
+$node->safe_psql('restored', (run_command([ 'env', 'PGOPTIONS=-c bifang.dump_rows=off', 'pg_dump', $node->connstr('postgres') ]))[0]);
+is($node->safe_psql('restored', read_of('r')), '1(9,,)', 'a dump without rows has the position');
 sql('DROP DATABASE restored');
 $node->backup('copy');
 my $standby = PostgreSQL::Test::Cluster->new('standby');

@@ -5,6 +5,8 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
+local $ENV{PGOPTIONS} = '-c bifang.dump_rows=off';
+
 my $node = new_lake('positions', init => [ allows_streaming => 1 ], fsync => 'off', wal_writer_delay => '10s');
 my $position = "SELECT bifang.position('t');";
 my $as_of_0_4 = "SELECT substring(token, ':([^.]*)') FROM bifang.read_point('t');";    # a token has the form that release 0.4 wrote

@@ -6,6 +6,8 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
+local $ENV{PGOPTIONS} = '-c bifang.dump_rows=off';
+
 my $node = new_lake('tail', 'bifang.log_storage' => 'files', 'max_connections' => 60, restart_after_crash => 'on');
 
 sub sql { return $node->safe_psql('postgres', $_[0]); }

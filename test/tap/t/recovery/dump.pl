@@ -6,6 +6,8 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
+local $ENV{PGOPTIONS} = '-c bifang.dump_rows=off';
+
 my $node = new_lake('dump');
 my $dump = PostgreSQL::Test::Utils::tempdir() . '/dump.sql';
 

@@ -43,7 +43,7 @@ like(said('shop', q{DELETE FROM a.rest WHERE id = 1; SELECT bifang.flush('a.rest
 
 my $rows = each_table('SELECT id, l, n FROM %s ORDER BY id') . 'TABLE empty;';
 my $expected = sql('shop', $rows);
-is(complaints("PGOPTIONS='-c client_min_messages=error' pg_dump --include-foreign-data='*' --exclude-table-data=z.narrow $_ shop"), q{}, "dump $_") for '-Fc -f custom', '--inserts -f inserts';
+is(complaints("pg_dump --include-foreign-data='*' --exclude-table-data=z.narrow $_ shop"), q{}, "dump $_") for '-Fc -f custom', '--inserts -f inserts';
 $rest->modes;
 
 sub engine_agrees

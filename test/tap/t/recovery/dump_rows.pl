@@ -1,4 +1,5 @@
-# A dump with rows restores them into new lake tables, in any order, and whatever has become of the original.
+# A dump of the catalog with --include-foreign-data, as release 0.6 made it, restores the rows
+# into new lake tables, in any order, and whatever has become of the original.
 use strict;
 use warnings;
 use PostgreSQL::Test::Cluster;
@@ -6,6 +7,8 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 use Mirrors qw(allow_mirrors);
+
+local $ENV{PGOPTIONS} = '-c bifang.dump_rows=off';
 
 my $dir = PostgreSQL::Test::Utils::tempdir();
 my $node = PostgreSQL::Test::Cluster->new('rows');
@@ -24,7 +27,6 @@ sub both { my ($sql) = @_; return join q{}, map { "SET search_path = $_; $sql;" 
 
 sql('postgres', 'CREATE DATABASE shop; CREATE ROLE keeper IN ROLE pg_read_server_files, pg_write_server_files');
 sql('shop', 'CREATE EXTENSION bifang_fdw');
-is(complaints('pg_dump shop'), q{}, 'a database without lake tables is dumped silently');
 sql('shop', qq{CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw OPTIONS (warehouse '$dir/lake'); ALTER SERVER lake OWNER TO keeper; CREATE SCHEMA a; CREATE SCHEMA z;} . both(q{
 	CREATE TABLE first_name (gone int, id int PRIMARY KEY, v text, l int[]) USING bifang WITH (partition_by = 'bucket(2, id)'); CREATE INDEX ON first_name (v);
 	CREATE FOREIGN TABLE ids (id int) SERVER lake OPTIONS (table 'first_name');
@@ -39,8 +41,6 @@ sql('shop', q{DROP TABLE a.ids; ALTER FOREIGN TABLE z.low OPTIONS (ADD read_only
 my $rows = both('TABLE keyed ORDER BY id; TABLE empty; TABLE parted ORDER BY id') . 'SELECT sum(id) FROM z.ids; SELECT table_namespace, table_name FROM bifang.iceberg_tables ORDER BY 1, 2';
 my $expected = sql('shop', $rows);
 
-like(complaints($_), qr/WARNING:.*only[ ]with[ ]--include-foreign-data=lake\n.*--exclude-table-data/x, "$_ warns")
-  for 'pg_dump shop', 'pg_dumpall', 'pg_dump -j 2 -Fd -f jobs shop', 'pg_dump -t z.keyed shop';
 my %dumps = (
 	custom => '-Fc',
 	plain => '--clean --if-exists',
@@ -48,7 +48,7 @@ my %dumps = (
 	batches => '-Fc --rows-per-insert=4 --column-inserts --load-via-partition-root',
 	excluded => '--exclude-table-data=z.keyed --exclude-table-data=z.ids',
 	alone => q{--exclude-table-data='bifang.*' --exclude-table-data=z.keyed --exclude-table-data=z.ids -T a.keyed});
-is(complaints("PGOPTIONS='-c client_min_messages=error' pg_dump --include-foreign-data=lake -f $_ $dumps{$_} shop"), q{}, "dump $_") for sort keys %dumps;
+is(complaints("pg_dump --include-foreign-data=lake -f $_ $dumps{$_} shop"), q{}, "dump $_") for sort keys %dumps;
 unlike(slurp_file("$dir/alone"), qr/secret|COPY[ ]bifang/x, 'a dump without the catalog has nothing of excluded tables');
 
 my @list = split /^/mx, (run_command([ 'pg_restore', '-l', "$dir/custom" ]))[0] . "\n";
@@ -104,7 +104,7 @@ sql('bound', qq{CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRA
 	SELECT now() AS at \gset
 	CREATE FOREIGN TABLE past (i int) SERVER lake OPTIONS (table 't', as_of_timestamp :'at');
 	UPDATE t SET i = 3 WHERE i = 2; SELECT bifang.flush('t')});
-my $dump = q{PGOPTIONS='-c client_min_messages=error' pg_dump --include-foreign-data=lake bound};
+my $dump = q{pg_dump --include-foreign-data=lake bound};
 sub keyed { my ($table) = @_; return "INSERT INTO $table VALUES (1) ON CONFLICT DO NOTHING; SELECT count(*) FROM $table;"; }
 
 my $states = 'SELECT sum(i) FROM past; SELECT sum(i) FROM t';

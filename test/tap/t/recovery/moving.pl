@@ -6,6 +6,8 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
+local $ENV{PGOPTIONS} = '-c bifang.dump_rows=off';
+
 my $tmp = PostgreSQL::Test::Utils::tempdir();
 my $old = new_lake('old', init => [ allows_streaming => 'logical' ]);
 my $sums = 'SELECT (SELECT sum(i) FROM t), (SELECT sum(i) FROM p), (SELECT sum(i) FROM a.early)';

@@ -9,6 +9,8 @@ use Metastore;
 use Mirrors qw(allow_mirrors);
 use RestCatalog;
 
+local $ENV{PGOPTIONS} = '-c bifang.dump_rows=off';
+
 my $dir = PostgreSQL::Test::Utils::tempdir();
 my ($rest, $hive) = (RestCatalog->new($dir), Metastore->new);
 my $node = PostgreSQL::Test::Cluster->new('clean');

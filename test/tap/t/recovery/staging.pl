@@ -6,6 +6,8 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
+local $ENV{PGOPTIONS} = '-c bifang.dump_rows=off';
+
 my $dir = PostgreSQL::Test::Utils::tempdir();
 mkdir "$dir/lake";
 my $node = new_lake('production', init => [ allows_streaming => 1 ], options => "warehouse '$dir/lake'", fsync => 'off',

@@ -6,6 +6,8 @@ use Test::More;
 use Clock;
 use Lake;
 
+local $ENV{PGOPTIONS} = '-c bifang.dump_rows=off';
+
 my $dir = PostgreSQL::Test::Utils::tempdir();
 my $node = new_lake('window', options => "warehouse '$dir/lake', live_dir '$dir/live'", fsync => 'off', autovacuum => 'off',
 	client_min_messages => 'error', 'bifang.tail_limit' => 0);

@@ -157,7 +157,7 @@ is(columns('made') . ' ' . sql(q{SELECT obj_description('made'::regclass)}), 'a 
 my $dump = $node->basedir . '/dump.sql';
 $node->command_ok(['pg_dump', '--clean', '--include-foreign-data=lake', '-t', 'c', '-f', $dump, 'postgres'], 'a dump with rows');
 sql("\\i $dump");
-is(comments('c') . sql('TABLE c'), 'local||theirs1|1', 'gives its comments to the new lake table');
+is(comments('c') . sql('TABLE c'), 'engine||theirs1|1', "keeps the lake table's comments");
 
 $rest->stop;
 done_testing();

@@ -77,7 +77,7 @@ like(sql(q{SET ROLE monitor; SELECT alert, problem FROM bifang.lag WHERE table_n
 engine('lenient', 'DELETE FROM files WHERE id = 3', operation => 'delete');
 like(alert('lenient'), qr/^violated/x, 'it lasts while a row is left');
 my $dump = $node->basedir . '/dump.sql';
-system_or_bail('pg_dump', '-f', $dump, $node->connstr('postgres'));
+system_or_bail('env', 'PGOPTIONS=-c bifang.dump_rows=off', 'pg_dump', '-f', $dump, $node->connstr('postgres'));
 sql('CREATE DATABASE copy');
 is($node->safe_psql('copy', "\\o /dev/null\n\\i $dump\n\\o\nSELECT alert FROM bifang.lag WHERE table_name = 'lenient'"), 'violated', 'also in a restored dump');
 sql('UPDATE lenient SET v = 2 WHERE id = 2');

@@ -401,6 +401,6 @@ my $dump = $node->basedir . '/dump.sql';
 $node->command_ok([ qw(pg_dump -f), $dump, 'postgres' ], 'a dump');
 sql('CREATE DATABASE copy');
 is($node->safe_psql('copy', "\\o /dev/null\n\\i $dump\n\\o\nSET ROLE reader; TABLE m.dropped"), 2, 'restores an automatic table with its grants');
-is($node->safe_psql('copy', 'TABLE bifang.created_table ORDER BY 1'), sql('TABLE bifang.created_table ORDER BY 1'), 'and knows whose files a drop may delete');
+is($node->safe_psql('copy', q{SELECT count(*) FROM bifang.created_table JOIN bifang.iceberg_tables USING (table_id) WHERE table_name = 'dropped'}), 1, 'and knows whose files a drop may delete');
 
 done_testing();

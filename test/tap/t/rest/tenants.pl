@@ -209,7 +209,7 @@ is(load(eve => 'a.d'), 200, 'SELECT on the table does');
 # Another cluster, whose roles have other OIDs
 my $dump = $node->basedir . '/dump.sql';
 sql('DROP ROLE first');
-$node->command_ok([ qw(pg_dumpall -f), $dump ], 'the cluster is dumped');
+$node->command_ok([ 'env', 'PGOPTIONS=-c bifang.dump_rows=off', qw(pg_dumpall -f), $dump ], 'the cluster is dumped');
 $node->stop;
 $node = new_lake('restored', fsync => 'off', client_min_messages => 'error');
 sql('SET client_min_messages = error; DROP EXTENSION bifang_fdw CASCADE');

@@ -66,6 +66,8 @@ $node->safe_psql('postgres', q{CREATE SCHEMA away AUTHORIZATION eve; CREATE FORE
 is(restored('one', '-t a.moved', 'SELECT sum(id) FROM a.moved'), 3, "a read-only table in another role's namespace gets its rows");
 as_role(ann => 'CREATE FOREIGN TABLE a.ren (id int) SERVER lake; INSERT INTO a.ren VALUES (1); ALTER TABLE a.ren RENAME TO ren2');
 as_role(postgres => q{CREATE FOREIGN TABLE a.ren () SERVER lake OPTIONS ("table" 'ren')});
+is(restored('whole', '-n a', 'INSERT INTO a.ren2 VALUES (2); SELECT sum(id) FROM a.ren'), 3, 'a dump tells which table writes');
+local $ENV{PGOPTIONS} = '-c bifang.dump_rows=off';
 like(restored('part', '-n a'), qr/cannot\ tell\ which\ foreign\ table\ writes\ lake\ table\ a[.]ren/x, "a superuser's read-only namesake does not take her table");
 
 done_testing();

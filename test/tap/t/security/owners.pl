@@ -161,14 +161,16 @@ sub roles_hold
 		. eve(q{CREATE FOREIGN TABLE a.x () SERVER lake OPTIONS ("table" 'first')}), "$rows $rows 55000 5500042501", $what);
 }
 local $ENV{PGPORT} = $node->port;
+my $as_before = q{PGOPTIONS='-c bifang.dump_rows=off'};
 my %restores = (
-	rows => 'pg_dump --include-foreign-data=lake source | psql -q rows',
-	jobs => "pg_dump --include-foreign-data=lake -Fc -f $dir/jobs source && pg_restore -j2 -d jobs $dir/jobs",
-	bare => q{pg_dump -s source | psql -q bare && psql -c 'SELECT bifang.create_missing_tables()' bare},
-	whole => q{pg_dump source | psql -q whole && psql -c 'SELECT bifang.adopt(force => true)' whole});
+	plain => "pg_dump -Fc -f $dir/plain source && pg_restore -j2 -d plain $dir/plain",
+	rows => "$as_before pg_dump --include-foreign-data=lake source | psql -q rows",
+	jobs => "$as_before pg_dump --include-foreign-data=lake -Fc -f $dir/jobs source && pg_restore -j2 -d jobs $dir/jobs",
+	bare => qq{$as_before pg_dump -s source | psql -q bare && psql -c 'SELECT bifang.create_missing_tables()' bare},
+	whole => qq{$as_before pg_dump source | psql -q whole && psql -c 'SELECT bifang.adopt(force => true)' whole});
 run_command([ 'sh', '-c', q{pg_dump --clean -t 'a.*' -t 'z.*' source | psql -q source} ]);
 roles_hold(2, 'the writer survives pg_dump --clean');
-for my $name (qw(rows jobs bare whole))
+for my $name (qw(plain rows jobs bare whole))
 {
 	dba("CREATE DATABASE $name");
 	note run_command([ 'sh', '-c', $restores{$name} ]);
@@ -195,7 +197,7 @@ sub managed_writes
 }
 managed_writes('without a record, the managed table writes');
 dba('CREATE DATABASE converted');
-my $warnings = (run_command([ 'sh', '-c', q{pg_dump former | psql -q converted && psql -c 'SELECT bifang.adopt(force => true)' converted} ]))[1];
+my $warnings = (run_command([ 'sh', '-c', qq{$as_before pg_dump former | psql -q converted && psql -c 'SELECT bifang.adopt(force => true)' converted} ]))[1];
 $database = 'converted';
 managed_writes('... also after a restore');
 is(ann('TABLE hr.plain') . q{ } . eve('TABLE hr.before'), '1 42501', '... in which no stranger wins by the order of names');

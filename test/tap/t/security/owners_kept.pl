@@ -6,6 +6,8 @@ use Test::More;
 use Lake;
 use Mirrors qw(allow_mirrors);
 
+local $ENV{PGOPTIONS} = '-c bifang.dump_rows=off';
+
 my $dir = PostgreSQL::Test::Utils::tempdir();
 my $node = new_lake('owners_kept', options => "warehouse '$dir/lake'", fsync => 'off', client_min_messages => 'warning');
 allow_mirrors($node);

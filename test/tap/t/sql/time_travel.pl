@@ -119,7 +119,7 @@ like(as('ann', "ALTER FOREIGN TABLE fixed OPTIONS (SET as_of_timestamp '$_')"), 
 like(as('ann', q{CREATE FOREIGN TABLE soon () SERVER lake OPTIONS ("table" 'keys', as_of_timestamp '2999-01-01')}), qr/^22023:.*future/x, '... also in a new table');
 
 sql(q{UPDATE pg_foreign_table SET ftoptions = array_replace(ftoptions, 'as_of_timestamp=' || (} . $option . q{), 'as_of_timestamp=tomorrow') WHERE ftrelid = 'fixed'::regclass});
-($dump) = run_command([ 'pg_dump', '--table=fixed', $node->connstr('postgres') ]);
+($dump) = run_command([ 'env', 'PGOPTIONS=-c bifang.dump_rows=off', 'pg_dump', '--table=fixed', $node->connstr('postgres') ]);
 sql('DROP FOREIGN TABLE fixed');
 like(messages($dump), qr/WARNING:\ +foreign\ table\ public.fixed\ now\ shows/x, 'the restore of a drifting time names its table');
 is(sql("SELECT ($option)::timestamptz <= now()"), 't', '... and fixes it');

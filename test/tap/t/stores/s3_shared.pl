@@ -7,6 +7,8 @@ use Test::More;
 use Lake;
 use StorePeer qw(start_store store_script store_requests);
 
+local $ENV{PGOPTIONS} = '-c bifang.dump_rows=off';
+
 my $node = new_lake('primary', init => [ allows_streaming => 1 ], fsync => 'off',
 	'bifang.garbage_grace' => 0, 'bifang.enable_store_cache' => 'off');
 my $url = start_store();

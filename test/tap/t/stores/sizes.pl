@@ -5,6 +5,8 @@ use PostgreSQL::Test::Cluster;
 use Test::More;
 use Lake;
 
+local $ENV{PGOPTIONS} = '-c bifang.dump_rows=off';
+
 my $buckets = lakes_in_store();
 my $node = new_lake('one', fsync => 'off', wal_level => 'replica', max_wal_senders => 2, 'bifang.store_cache' => 0);
 my $ask = q{SELECT pg_total_relation_size(format('%I.%I', schemaname, tablename)) FROM pg_tables WHERE tablename = 'sized'};

@@ -6,6 +6,8 @@ use Test::More;
 use Earlier qw(make_sources readers readings named_in accept_new_rules $OF_THIRD $CONVERTED);
 use Lake;
 
+local $ENV{PGOPTIONS} = '-c bifang.dump_rows=off';
+
 my $node = new_lake('old_options', fsync => 'off');
 my $dir = make_sources();
 

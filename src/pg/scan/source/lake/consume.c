@@ -21,12 +21,15 @@
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
+#include "pg/catalog/show.h"
 #include "pg/scan/read/scan.h"
 #include "pg/scan/source/lake/net_changes.h"
+#include "pg/server/attempt.h"
 #include "pg/server/columns.h"
 #include "pg/table/write/modify.h"
 
 PG_FUNCTION_INFO_V1(bifang_consume);
+PG_FUNCTION_INFO_V1(bifang_dumped_position);
 
 typedef struct Reading
 {
@@ -194,4 +197,67 @@ bifang_consume(PG_FUNCTION_ARGS)
 	bifang_scan_free(r.scan);
 	table_close(r.rel, NoLock);
 	return (Datum) 0;
+}
+
+/* ---- in a dump ---- */
+
+typedef struct Dumping
+{
+	Relation rel;
+	const char *name;
+	int64 rows; /* of the table; -1: the consumer has changes to read */
+} Dumping;
+
+/* Counts the table's rows, or for a consumer only the first of its changes. */
+static int64
+count_rows(Relation rel, const char *consumer)
+{
+	const BifangOptions *o = bifang_consumed_table(RelationGetRelid(rel));
+	Snapshot snap = GetActiveSnapshot();
+	BifangScan *scan = bifang_scan_new(CurrentMemoryContext, rel, NIL, NULL, o);
+	BifangWorklist *w = bifang_scan_pin(scan, snap);
+	const BifangPoint *point = &bifang_lake_work(w)->point;
+	const BifangConsumer *c =
+		consumer != NULL ? bifang_consumer_find(point->table_id, consumer, snap) : NULL;
+	BifangSlice *slice;
+	int64 n = 0;
+
+	if (c != NULL && c->position != NULL)
+		bifang_lake_open_consumer(w, o, c);
+	slice = bifang_scan_slice(scan);
+	while ((consumer == NULL || n == 0) && bifang_scan_fill(scan, snap))
+	{
+		n += slice->n - slice->row;
+		slice->row = slice->n;
+	}
+	bifang_scan_stop(scan);
+	bifang_scan_free(scan);
+	return n;
+}
+
+static void
+count_if_caught_up(void *arg)
+{
+	Dumping *d = arg;
+
+	if (count_rows(d->rel, d->name) == 0)
+		d->rows = count_rows(d->rel, NULL);
+}
+
+/* A consumer that is lost, or cannot be read by this role, must not fail the dump. */
+Datum
+bifang_dumped_position(PG_FUNCTION_ARGS)
+{
+	Dumping d = {.name = text_to_cstring(PG_GETARG_TEXT_PP(1)), .rows = -1};
+	ErrorData *error;
+
+	(void) bifang_show_lake_tables(PG_GETARG_OID(0));
+	d.rel = table_open(PG_GETARG_OID(0), AccessShareLock);
+	error = bifang_attempt(count_if_caught_up, &d);
+	if (error != NULL && bifang_error_may_pass(error))
+		ReThrowError(error);
+	table_close(d.rel, NoLock);
+	PG_RETURN_TEXT_P(cstring_to_text(d.rows < 0
+										 ? BIFANG_DUMPED_POSITION
+										 : psprintf(BIFANG_DUMPED_POSITION INT64_FORMAT, d.rows)));
 }
