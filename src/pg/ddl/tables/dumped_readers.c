@@ -148,6 +148,25 @@ link_all(const char *table, const char *index)
 	CommandCounterIncrement();
 }
 
+/* ---- mirrors ---- */
+
+/* A mirror without a slot is copied again, and the dump's rows would come on top. The worker leaves
+ * it alone for as long as the session that has loaded it lasts (pg/catalog/restoring.h). */
+static void
+hold_mirrors(void)
+{
+	if (!list_member_oid(loaded, bifang_rows_find("mirror")))
+		return;
+	bifang_restoring_lock();
+	bifang_foreach (BifangRestoring, r, bifang_restoring_all())
+		if (r->state == BIFANG_RESTORING_DEFINED && r->loader == 0 &&
+			bifang_is_single_mirror(r->relid))
+		{
+			r->loader = bifang_restoring_begin_data();
+			bifang_restoring_write(r);
+		}
+}
+
 /* Of the jobs that load a table's rows and its consumers, the lock lets the later see both. */
 void
 bifang_dumped_readers_before_commit(void)
@@ -156,6 +175,7 @@ bifang_dumped_readers_before_commit(void)
 		return;
 	CommandCounterIncrement();
 	PushActiveSnapshot(GetTransactionSnapshot());
+	hold_mirrors();
 	link_all("consumer", "consumer_pkey");
 	link_all("feed_state", "feed_state_pkey");
 	bifang_foreach_oid (relid, loaded)

@@ -61,7 +61,8 @@ bifang_modify_verb(CmdType operation)
 static bool
 gets_rows_of_dump(Oid relid)
 {
-	return bifang_dump_loads(relid) && bifang_restoring_find(relid) != NULL && bifang_owns_relation(relid, GetUserId());
+	return bifang_dump_loads(relid) && bifang_restoring_find(relid) != NULL &&
+		   bifang_owns_relation(relid, GetUserId());
 }
 
 void

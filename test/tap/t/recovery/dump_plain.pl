@@ -188,6 +188,8 @@ is(complaints('pg_dump mirrored | psql -Xq copy') . said('copy', 'TABLE m; INSER
 sql('copy', q{SELECT bifang.drop_mirror('m')});
 fresh('copy');
 is(complaints('pg_dump -T m mirrored | psql -Xq copy'), q{}, '-T of a mirror');
+my $mirrored = dump_of('mirrored') . "\n";
+sql('mirrored', q{SELECT bifang.drop_mirror('m')});
 
 # ---- a standby
 
@@ -197,6 +199,19 @@ $standby->init_from_backup($node, 'base', has_streaming => 1);
 $standby->start;
 restores("pg_dump -p ${\ $standby->port } -Fd -j 2 -f standby standing && pg_restore -d copy standby");
 $standby->stop;
+
+# ---- the worker, which copies a mirror again when its slot is missing
+
+my $wait = q{DO $$ BEGIN FOR i IN 1 .. 600 LOOP
+	EXIT WHEN EXISTS (SELECT FROM bifang.work WHERE kind = 'ingest' AND ended_at IS NOT NULL); PERFORM pg_sleep(0.1); END LOOP; END $$;};
+append_to_file("$dir/slow", $mirrored =~ s/^(COPY[ ]public[.]m[ ].*?^\\[.]\n)(.*^COPY[ ]public[.]source[ ].*?^\\[.]\n)/$2$wait\n$1/msrx);
+sql('postgres', "DROP DATABASE $_") for qw(shop standing mirrored);
+fresh('copy');
+$node->append_conf('postgresql.conf', "bifang.worker = on\nbifang.worker_naptime = 1\nmax_worker_processes = 20");
+$node->restart;
+is(complaints('psql -Xq -f slow copy') . sql('copy', 'TABLE m'), 1, 'the worker leaves a mirror alone during its restore');
+sql('copy', 'INSERT INTO source VALUES (2)');
+ok($node->poll_query_until('copy', 'SELECT sum(i) = 3 FROM m'), '... and lets it follow afterwards');
 
 # ---- without the library
 
