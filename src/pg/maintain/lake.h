@@ -44,6 +44,13 @@ extern Datum bifang_lake_row(FunctionCallInfo fcinfo, Datum *values, bool *nulls
  * partitioned table must be the caller's, the partitions are checked one by one. All stay until the
  * end of the transaction. */
 extern List *bifang_tables_of(Oid relid);
+/*
+ * Calls `work` for each of those tables. The locks of the finished tables keep writers out, so if a
+ * later table stays locked, all work is rolled back and begins again with that table. The `bytes`
+ * of `state` are then restored.
+ */
+extern void bifang_maintain_tables_of(Oid relid, void (*work)(Oid relid, void *state), void *state,
+									  Size bytes);
 /* Is it a foreign table of ours whose lake table this database maintains? */
 extern bool bifang_relation_is_managed(Oid relid);
 /* Raises if the relation is a second name for a lake table. */

@@ -7,21 +7,29 @@
  * passed over; a partitioned table that has no other ones was not what the caller meant.
  *
  * Partitions come in the order of find_all_inheritors, the same in all sessions, so that locks of
- * several tables are taken in one order.
+ * several tables are taken in one order. Only a call that begins again has another order, and its
+ * later waits are limited.
  */
 #include "postgres.h"
 
+#include "access/xact.h"
 #include "catalog/pg_class.h"
 #include "catalog/pg_inherits.h"
 #include "miscadmin.h"
 #include "storage/lmgr.h"
+#include "storage/proc.h"
 #include "utils/acl.h"
 #include "utils/builtins.h"
+#include "utils/guc.h"
 #include "utils/lsyscache.h"
+#include "utils/timestamp.h"
 
 #include "pg/catalog/tables/bound.h"
+#include "pg/dml/change/turn.h"
 #include "pg/maintain/lake.h"
+#include "pg/server/attempt.h"
 #include "pg/server/lists.h"
+#include "pg/server/sql.h"
 #include "pg/server/version.h"
 #include "pg/table/table.h"
 
@@ -84,4 +92,57 @@ char *
 bifang_relation_text(Oid relid)
 {
 	return DatumGetCString(DirectFunctionCall1(regclassout, ObjectIdGetDatum(relid)));
+}
+
+typedef struct Round
+{
+	List *tables;
+	void (*work)(Oid relid, void *state);
+	void *state;
+	Oid impatient_at; /* the table whose waits are limited just now, or InvalidOid */
+} Round;
+
+/* Once a round has written, it waits for no lock longer than it has worked since. */
+static void
+run_round(void *arg)
+{
+	Round *r = arg;
+	TimestampTz began = 0;
+
+	bifang_foreach_oid (relid, r->tables)
+	{
+		const int level = NewGUCNestLevel();
+		const TimestampTz now = GetCurrentTimestamp();
+		long ms;
+
+		if (began == 0 && TransactionIdIsValid(GetCurrentTransactionIdIfAny()))
+			began = now;
+		ms = Max(TimestampDifferenceMilliseconds(began, now), bifang_turn_brief_ms());
+		r->impatient_at = began != 0 && (LockTimeout == 0 || ms < LockTimeout) ? relid : InvalidOid;
+		if (OidIsValid(r->impatient_at))
+			bifang_capture_set("lock_timeout", psprintf("%ld", Min(ms, PG_INT32_MAX)));
+		r->work(relid, r->state);
+		AtEOXact_GUC(true, level);
+	}
+}
+
+void
+bifang_maintain_tables_of(Oid relid, void (*work)(Oid relid, void *state), void *state, Size bytes)
+{
+	Round r = {bifang_tables_of(relid), work, state};
+	const void *initial = memcpy(palloc(bytes), state, bytes);
+	ErrorData *error;
+
+	if (list_length(r.tables) == 1)
+	{
+		work(linitial_oid(r.tables), state);
+		return;
+	}
+	while ((error = bifang_attempt(run_round, &r)) != NULL)
+	{
+		if (error->sqlerrcode != ERRCODE_LOCK_NOT_AVAILABLE || !OidIsValid(r.impatient_at))
+			ReThrowError(error);
+		r.tables = lcons_oid(r.impatient_at, list_delete_oid(r.tables, r.impatient_at));
+		memcpy(state, initial, bytes);
+	}
 }

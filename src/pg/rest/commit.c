@@ -18,6 +18,7 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/store/access.h"
 #include "pg/ddl/tables/automatic.h"
+#include "pg/dml/change/turn.h"
 #include "pg/rest/history.h"
 #include "pg/rest/rebase.h"
 #include "pg/rest/statements.h"
@@ -128,16 +129,10 @@ store_for_writing(const BifangRestTable *t)
 	return ice.location.store;
 }
 
-/* New writers would queue behind this request for as long as an idle transaction lasts. */
 static void
 lock_rows(void *table_id)
 {
-	const int64 id = *(const int64 *) table_id;
-
-	if (bifang_lock_rows(id, BIFANG_ROWS_MOVE, false))
-		return;
-	bifang_outlast_rows_holders(id, BIFANG_ROWS_MOVE);
-	(void) bifang_lock_rows(id, BIFANG_ROWS_MOVE, true);
+	bifang_turn_exclude_writers(*(const int64 *) table_id);
 }
 
 /* The trigger lets pending deletes follow their rows, and for that waits for open transactions. It

@@ -4,8 +4,8 @@
  *
  * It is ingest, commit and optimize in one transaction, whatever bifang.job_size_max says.
  *
- * The flush for a load is a worker's job that a session runs. It moves rows beside UPDATE and
- * DELETE (dml/change/moves.h), and its snapshots are thinned.
+ * The flush for a load or for VACUUM is a worker's job that a session runs. It moves rows beside
+ * UPDATE and DELETE (dml/change/moves.h). The snapshots of a load's flush are thinned.
  */
 #include "pg/admin/calls/flush.h"
 
@@ -66,8 +66,8 @@ publish(Oid relid, const BifangJobHistory *history, BifangOptimizeResult *sum)
 	bifang_job_history_end(history);
 }
 
-void
-bifang_flush_table(Oid relid, BifangOptimizeResult *sum)
+static void
+flush_table(Oid relid, void *sum)
 {
 	const BifangJobHistory history = ingest_and_begin(relid, NIL, bifang_job_history_begin_asked);
 
@@ -105,22 +105,31 @@ check_published(Oid relid, Snapshot began)
 						errhint("bifang.check() of the table shows the reason.")));
 }
 
-static void
-publish_beside_writers(int64 table_id, const BifangJobHistory *history, Snapshot began)
+typedef struct Publishing
 {
-	bifang_concurrent_move_begin(table_id, NULL);
-	PG_TRY();
-	{
-		publish(history->relid, history, &(BifangOptimizeResult){0});
-		check_published(history->relid, began);
-		bifang_concurrent_move_finish();
-	}
-	PG_CATCH();
-	{
-		(void) bifang_concurrent_move_abort();
-		PG_RE_THROW();
-	}
-	PG_END_TRY();
+	Oid relid;
+	const BifangJobHistory *history;
+	Snapshot began; /* main must get all that it shows; NULL: that is not checked */
+} Publishing;
+
+static void
+publish_beside_writers(void *arg)
+{
+	const Publishing *p = arg;
+
+	publish(p->relid, p->history, &(BifangOptimizeResult){0});
+	if (p->began != NULL)
+		check_published(p->relid, p->began);
+}
+
+void
+bifang_flush_for_vacuum(Oid relid)
+{
+	const BifangJobHistory history = ingest_and_begin(relid, NIL, bifang_job_history_begin_asked);
+
+	bifang_concurrent_move_run(bifang_table_begin_writes(relid, "VACUUM"), false,
+							   publish_beside_writers, &(Publishing){relid, &history, NULL});
+	deliver_earlier(relid);
 }
 
 void
@@ -132,7 +141,8 @@ bifang_flush_for_load(Oid relid, const List *left_out)
 	const int64 table_id = lock_if_unpublished(relid, began);
 
 	if (table_id != 0)
-		publish_beside_writers(table_id, &history, began);
+		bifang_concurrent_move_run(table_id, true, publish_beside_writers,
+								   &(Publishing){relid, &history, began});
 	else
 		bifang_job_history_end(&history);
 	UnregisterSnapshot(began);
@@ -143,7 +153,6 @@ bifang_flush(PG_FUNCTION_ARGS)
 {
 	BifangOptimizeResult result = {0};
 
-	bifang_foreach_oid (relid, bifang_tables_of(PG_GETARG_OID(0)))
-		bifang_flush_table(relid, &result);
+	bifang_maintain_tables_of(PG_GETARG_OID(0), flush_table, &result, sizeof result);
 	return bifang_optimize_row(fcinfo, &result);
 }

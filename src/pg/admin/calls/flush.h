@@ -1,5 +1,5 @@
 /*
- * pg/admin/calls/flush.h: flushes one table, for bifang.flush() or a REST client's loadTable.
+ * pg/admin/calls/flush.h: flushes one table, for VACUUM or a REST client's loadTable.
  */
 #ifndef BIFANG_PG_ADMIN_CALLS_FLUSH_H
 #define BIFANG_PG_ADMIN_CALLS_FLUSH_H
@@ -10,8 +10,11 @@
 
 #include "pg/maintain/optimize/optimize.h"
 
-/* Flushes one table, with the checks and locks of bifang.flush(), and adds the result to `sum`. */
-extern void bifang_flush_table(Oid relid, BifangOptimizeResult *sum);
+/*
+ * Flushes one table as bifang.flush() does, but beside open transactions. The transaction is READ
+ * COMMITTED and commits right afterwards.
+ */
+extern void bifang_flush_for_vacuum(Oid relid);
 /*
  * Flushes a table before another engine loads it. Publishes all rows and deletes that were
  * committed when the call began, and the data that its topics or its mirror's source had then. Does

@@ -3,7 +3,8 @@
  *
  * Only tables that the statement names count, with their partitions. VACUUM does no more than a
  * worker would, but does it at once, and also if the table's option worker is off. Heap tables
- * come first, and a lake table that fails is skipped with a WARNING.
+ * come first, and a lake table that fails is skipped with a WARNING. Like a worker, it moves rows
+ * beside open transactions (dml/change/concurrent_move.h).
  */
 #include "pg/admin/hooks.h"
 
@@ -15,12 +16,14 @@
 #include "miscadmin.h"
 #include "nodes/makefuncs.h"
 #include "storage/lmgr.h"
+#include "utils/guc.h"
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
 #include "pg/catalog/option/options.h"
 #include "pg/ddl/options/table_options.h"
+#include "pg/dml/change/concurrent_move.h"
 #include "pg/maintain/backlog.h"
 #include "pg/admin/calls/flush.h"
 #include "pg/maintain/jobs.h"
@@ -28,8 +31,12 @@
 #include "pg/server/attempt.h"
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
+#include "pg/server/sql.h"
 #include "pg/server/version.h"
 #include "pg/table/table.h"
+
+/* With SKIP_LOCKED, a step outlasts short statements, and waits for nothing longer. */
+#define SKIP_LOCKED_TIMEOUT "100"
 
 static bool
 has_flag(const VacuumStmt *stmt, const char *name)
@@ -74,6 +81,7 @@ next_transaction(void)
 		PopActiveSnapshot();
 	CommitTransactionCommand();
 	StartTransactionCommand();
+	XactIsoLevel = XACT_READ_COMMITTED;
 	MemoryContextSwitchTo(PortalContext);
 	PushActiveSnapshot(GetTransactionSnapshot());
 }
@@ -104,12 +112,20 @@ upkeep_of(Oid relid)
 }
 
 static void
-take_step(void *arg)
+compact(void *arg)
 {
 	const Vacuum *v = arg;
 	const BifangOptimizeRequest compaction = {
 		.rewrite = v->is_full ? BF_REWRITE_ALL : BF_REWRITE_SMALL, .is_routine = true};
-	BifangOptimizeResult unused = {0};
+
+	bifang_optimize_table(v->relid, &compaction, &(BifangOptimizeResult){0});
+}
+
+static void
+take_step(void *arg)
+{
+	const Vacuum *v = arg;
+	const int level = NewGUCNestLevel();
 	BifangIdentitySwitch caller;
 
 	if (!bifang_owns_relation(v->relid, GetUserId()))
@@ -118,13 +134,17 @@ take_step(void *arg)
 	caller = bifang_become_owner(v->relid);
 	if (v->skips_locked && !ConditionalLockRelationOid(v->relid, BIFANG_WORK_LOCK))
 		ereport(ERROR, (errcode(ERRCODE_LOCK_NOT_AVAILABLE), errmsg("lock not available")));
+	if (v->skips_locked)
+		bifang_capture_set("lock_timeout", SKIP_LOCKED_TIMEOUT);
 	if (v->step == STEP_FLUSH)
-		bifang_flush_table(v->relid, &unused);
+		bifang_flush_for_vacuum(v->relid);
 	else if (v->step == STEP_COMPACT && upkeep_of(v->relid).compacts)
-		bifang_optimize_table(v->relid, &compaction, &unused);
+		bifang_concurrent_move_run(bifang_table_begin_writes(v->relid, "VACUUM"), false, compact,
+								   arg);
 	else if (v->step == STEP_EXPIRE && upkeep_of(v->relid).expires)
 		bifang_expire_as_worker(v->relid);
 	bifang_become_again(caller);
+	AtEOXact_GUC(true, level);
 }
 
 static void

@@ -11,6 +11,7 @@
 #include "iceberg/table/history.h"
 #include "lake/maintain/loaded_files.h"
 #include "pg/catalog/changes/deleted.h"
+#include "pg/dml/change/turn.h"
 #include "pg/dml/files/delete_files.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/maintain/amend.h"
@@ -283,7 +284,7 @@ write_repair(void *arg, BfArena *a, const BifangTable *t)
 	if (r->plan.losses == NULL)
 		return NULL;
 	check_directories(r);
-	(void) bifang_lock_rows(t->row.id, BIFANG_ROWS_MOVE, true);
+	bifang_turn_exclude_writers(t->row.id);
 	r->snap = RegisterSnapshot(bifang_work_snapshot());
 	deletes = write_files(r);
 	UnregisterSnapshot(r->snap);

@@ -21,6 +21,7 @@
 #include "utils/wait_event.h"
 
 #include "pg/dml/change/moves.h"
+#include "pg/dml/change/turn.h"
 #include "pg/server/attempt.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
@@ -37,6 +38,7 @@ static struct
 	List *moves;	/* BifangMoves *, in TopTransactionContext */
 	BfJobSetback *setback;
 	BfJobSetback of_session; /* the setback of a job that has no next one */
+	bool queues_briefly;
 	bool gave_way;
 } job;
 
@@ -141,7 +143,8 @@ wait_for_lock(void *arg)
 static bool
 queue(BifangRowsLock mode, int ms)
 {
-	ErrorData *error = bifang_attempt(wait_for_lock, &(Queue){mode, ms});
+	Queue q = {mode, job.queues_briefly ? Min(ms, bifang_turn_brief_ms()) : ms};
+	ErrorData *error = bifang_attempt(wait_for_lock, &q);
 
 	if (error != NULL && error->sqlerrcode == ERRCODE_T_R_DEADLOCK_DETECTED)
 		bifang_give_way();
@@ -209,6 +212,24 @@ bifang_concurrent_move_abort(void)
 
 	memset(&job, 0, sizeof job);
 	return gave_way;
+}
+
+void
+bifang_concurrent_move_run(int64 table_id, bool is_urgent, void (*work)(void *arg), void *arg)
+{
+	bifang_concurrent_move_begin(table_id, NULL);
+	job.queues_briefly = !is_urgent;
+	PG_TRY();
+	{
+		work(arg);
+		bifang_concurrent_move_finish();
+	}
+	PG_CATCH();
+	{
+		(void) bifang_concurrent_move_abort();
+		PG_RE_THROW();
+	}
+	PG_END_TRY();
 }
 
 void

@@ -37,6 +37,7 @@
 #include "pg/catalog/write_guard.h"
 #include "pg/dml/change/displaced_rows.h"
 #include "pg/dml/change/rollback.h"
+#include "pg/dml/change/turn.h"
 #include "pg/scan/read/taken.h"
 #include "pg/server/embedded.h"
 #include "pg/server/encoding.h"
@@ -129,7 +130,7 @@ follow_commit(BfStore *store, int64 table_id, const char *old_path, const char *
 
 	if (since.whole && (since.effects & ~(uint32) BF_ICE_APPENDS) == 0)
 		return true;
-	(void) bifang_lock_rows(table_id, BIFANG_ROWS_MOVE, true);
+	bifang_turn_exclude_writers(table_id);
 	if (touched_now(table_id) == NIL)
 		return true;
 	/* With another history of main, entries of the log may be Parquet that were not. */

@@ -7,6 +7,7 @@
 #include "miscadmin.h"
 #include "storage/latch.h"
 #include "storage/proc.h"
+#include "utils/guc.h"
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 #include "utils/wait_event.h"
@@ -18,10 +19,13 @@
 #include "pg/catalog/store/access.h"
 #include "pg/dml/change/concurrent_move.h"
 #include "pg/server/activity.h"
+#include "pg/server/attempt.h"
 #include "pg/server/lists.h"
+#include "pg/server/sql.h"
 #include "pg/table/write/modify.h"
 
 #define RETRY_MS 10
+#define BRIEF_MS_MAX 500
 
 static bool
 rows_have_moved(const BifangOptions *o, Snapshot then, Snapshot now)
@@ -142,6 +146,46 @@ bifang_turn_lane(int64 table_id)
 	}
 }
 
+int
+bifang_turn_brief_ms(void)
+{
+	return Min(DeadlockTimeout / 2 + 1, BRIEF_MS_MAX);
+}
+
+static void
+queue_briefly(void *table_id)
+{
+	const int level = NewGUCNestLevel();
+	const int ms = bifang_turn_brief_ms();
+
+	bifang_capture_set("lock_timeout", psprintf("%d", LockTimeout > 0 ? Min(LockTimeout, ms) : ms));
+	(void) bifang_lock_rows(*(const int64 *) table_id, BIFANG_ROWS_MOVE, true);
+	AtEOXact_GUC(true, level);
+}
+
+/* Writers wait behind a queued request. Without the brief one, a table that always has some writer
+ * would never be free. */
+void
+bifang_turn_exclude_writers(int64 table_id)
+{
+	const TimestampTz began = GetCurrentTimestamp();
+
+	while (!bifang_lock_rows(table_id, BIFANG_ROWS_MOVE, false))
+	{
+		ErrorData *error;
+
+		bifang_outlast_rows_holders(table_id, BIFANG_ROWS_MOVE);
+		error = bifang_attempt(queue_briefly, &table_id);
+		if (error == NULL)
+			return;
+		if (error->sqlerrcode != ERRCODE_LOCK_NOT_AVAILABLE ||
+			(LockTimeout > 0 &&
+			 TimestampDifferenceExceeds(began, GetCurrentTimestamp(), LockTimeout)))
+			ReThrowError(error);
+		FreeErrorData(error);
+	}
+}
+
 /* For who has worked on the table before and can't let go of that. Whoever changes rows may want to
  * do so too, so this does not queue, and has patience for as long as the server has with a
  * deadlock. */
@@ -172,7 +216,7 @@ lock_both(int64 table_id)
 			(void) bifang_lock_table(table_id, BIFANG_TABLE_MAINTAIN);
 			return try_for_a_while(table_id);
 		}
-		(void) bifang_lock_rows(table_id, BIFANG_ROWS_MOVE, true);
+		bifang_turn_exclude_writers(table_id);
 		if (bifang_try_lock_table(table_id, BIFANG_TABLE_MAINTAIN))
 			return true;
 		bifang_unlock_rows(table_id, BIFANG_ROWS_MOVE);

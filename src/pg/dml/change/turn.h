@@ -26,6 +26,10 @@ extern int64 bifang_turn_lane(int64 table_id);
 
 /* ---- optimize by hand excludes UPDATE and DELETE ---- */
 
+/* The longest time for which a session's maintenance lets writers queue behind its own wait. */
+extern int bifang_turn_brief_ms(void);
+/* Takes BIFANG_ROWS_MOVE. Other writers go on while it waits for a long or idle transaction. */
+extern void bifang_turn_exclude_writers(int64 table_id);
 /* Waits until nobody changes rows of the table, and keeps it so. The caller has
  * BIFANG_TABLE_MAINTAIN, and may be without it meanwhile. False: its transaction had that before,
  * so that waiting could be a deadlock. */

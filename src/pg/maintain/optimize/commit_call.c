@@ -48,26 +48,33 @@ commit_one(Oid relid, BifangCommitResult *sum, int *n_changed)
 	sum->rows += one.rows;
 }
 
+typedef struct Call
+{
+	BifangCommitResult sum;
+	int n_changed;
+} Call;
+
+static void
+commit_and_upload(Oid relid, void *arg)
+{
+	Call *c = arg;
+	BifangUploads *uploads = bifang_uploads_begin(false);
+
+	commit_one(relid, &c->sum, &c->n_changed);
+	bifang_uploads_end(uploads);
+}
+
 Datum
 bifang_commit(PG_FUNCTION_ARGS)
 {
-	BifangCommitResult result = {.snapshot_id = -1};
-	int n_changed = 0;
-	List *tables;
+	Call call = {.sum.snapshot_id = -1};
 	Datum values[3];
 	bool nulls[3] = {false};
 
-	tables = bifang_tables_of(PG_GETARG_OID(0));
-	bifang_foreach_oid (relid, tables)
-	{
-		BifangUploads *uploads = bifang_uploads_begin(false);
-
-		commit_one(relid, &result, &n_changed);
-		bifang_uploads_end(uploads);
-	}
-	values[0] = Int64GetDatum(result.snapshot_id);
-	nulls[0] = result.snapshot_id < 0;
-	values[1] = Int32GetDatum(result.files);
-	values[2] = Int64GetDatum(result.rows);
+	bifang_maintain_tables_of(PG_GETARG_OID(0), commit_and_upload, &call, sizeof call);
+	values[0] = Int64GetDatum(call.sum.snapshot_id);
+	nulls[0] = call.sum.snapshot_id < 0;
+	values[1] = Int32GetDatum(call.sum.files);
+	values[2] = Int64GetDatum(call.sum.rows);
 	return bifang_lake_row(fcinfo, values, nulls);
 }

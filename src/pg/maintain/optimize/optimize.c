@@ -355,12 +355,26 @@ bifang_optimize_row(FunctionCallInfo fcinfo, const BifangOptimizeResult *r)
 	return bifang_lake_row(fcinfo, values, (bool[lengthof(values)]){r->tables != 1});
 }
 
+typedef struct Call
+{
+	const BifangOptimizeRequest *request;
+	BifangOptimizeResult sum;
+} Call;
+
+static void
+optimize_one(Oid relid, void *arg)
+{
+	Call *c = arg;
+
+	bifang_optimize_table(relid, c->request, &c->sum);
+}
+
 Datum
 bifang_optimize(PG_FUNCTION_ARGS)
 {
 	BifangOptimizeRequest request = {PG_ARGISNULL(1) ? 0 : PG_GETARG_INT64(1), BF_REWRITE_SMALL,
 									 false};
-	BifangOptimizeResult result = {0};
+	Call call = {&request};
 
 	if (PG_ARGISNULL(0))
 		PG_RETURN_NULL();
@@ -372,7 +386,6 @@ bifang_optimize(PG_FUNCTION_ARGS)
 	if (!PG_ARGISNULL(2))
 		request.rewrite = rewrite_of(text_to_cstring(PG_GETARG_TEXT_PP(2)));
 	request.is_routine = request.rewrite == BF_REWRITE_DUE;
-	bifang_foreach_oid (relid, bifang_tables_of(PG_GETARG_OID(0)))
-		bifang_optimize_table(relid, &request, &result);
-	return bifang_optimize_row(fcinfo, &result);
+	bifang_maintain_tables_of(PG_GETARG_OID(0), optimize_one, &call, sizeof call);
+	return bifang_optimize_row(fcinfo, &call.sum);
 }
