@@ -151,11 +151,11 @@ name_file(const Run *r, const char **out, BfError *err)
 }
 
 static BfStatus
-write_file(const Run *r, const char *uri, BfError *err)
+write_file(const Run *r, const char *uri, BfStoreCreate how, BfError *err)
 {
 	BfStoreWriter *w;
 
-	BF_TRY(bf_store_create(r->arena, r->check->store, uri, BF_STORE_IF_ABSENT, &w, err));
+	BF_TRY(bf_store_create(r->arena, r->check->store, uri, how, &w, err));
 	BF_TRY(bf_store_write(w, CONTENT, strlen(CONTENT), err));
 	return bf_store_finish(w, err);
 }
@@ -185,7 +185,7 @@ try_writing(Run *r, BfError *err)
 		return BF_OK;
 	}
 	t->written = uri;
-	BF_TRY(note(r, BF_ACCESS_WRITE, write_file(r, uri, err), err));
+	BF_TRY(note(r, BF_ACCESS_WRITE, write_file(r, uri, BF_STORE_IF_ABSENT, err), err));
 	if (!has_failed(r, BF_ACCESS_WRITE) && !has_failed(r, BF_ACCESS_READ))
 		BF_TRY(note(r, BF_ACCESS_READ, read_file(r, uri, err), err));
 	/* A write that has failed may have arrived all the same. */
@@ -216,13 +216,21 @@ skip_from(BfAccessCheck *t, BfAccessStep first, const char *why)
 		t->results[step] = (BfAccessResult){.skipped = why};
 }
 
-BfStatus
-bf_store_check_access(BfArena *a, BfAccessCheck *t, BfError *err)
+static Run
+run_of(BfArena *a, BfAccessCheck *t)
 {
 	Run r = {.arena = a, .check = t};
 
 	if (bf_is_uri(t->dir))
 		r.scheme = bf_store_scheme(t->store->host->schemes, t->dir, strcspn(t->dir, ":"));
+	return r;
+}
+
+BfStatus
+bf_store_check_access(BfArena *a, BfAccessCheck *t, BfError *err)
+{
+	Run r = run_of(a, t);
+
 	skip_from(t, BF_ACCESS_LOGIN, "there is no file to read");
 	if (r.scheme != NULL && r.scheme->driver->list == NULL && t->known_file == NULL)
 	{
@@ -239,4 +247,65 @@ bf_store_check_access(BfArena *a, BfAccessCheck *t, BfError *err)
 	if (t->read_only == NULL)
 		BF_TRY(try_writing(&r, err));
 	return t->results[BF_ACCESS_READ].skipped != NULL ? try_reading(&r, err) : BF_OK;
+}
+
+/* A lease is held for as long as the file of its next term is missing. */
+static BfStatus
+try_missing_file(Run *r, const char *uri, BfError *err)
+{
+	BfStoreInfo info;
+	BfStatus status = read_file(r, uri, err);
+
+	if (status == BF_ERR_NOTFOUND)
+	{
+		bf_error_clear(err);
+		status = bf_store_stat(r->arena, r->check->store, uri, &info, err);
+	}
+	BF_TRY(note(r, BF_ACCESS_READ, status, err));
+	if (status == BF_ERR_AUTH && r->scheme != NULL)
+		r->check->results[BF_ACCESS_READ].failure.hint =
+			"The store must report a missing file as missing. Grant the right to read below "
+			"\"" BF_LEASES_DIR "\", and the right to list without a condition on the prefix.";
+	return BF_OK;
+}
+
+static BfStatus
+write_like_lease(const Run *r, const char *uri, BfError *err)
+{
+	BfStatus second;
+
+	BF_TRY(write_file(r, uri, BF_STORE_IF_ABSENT, err));
+	second = write_file(r, uri, BF_STORE_IF_ABSENT, err);
+	if (second != BF_OK && second != BF_ERR_CONFLICT)
+		return second;
+	bf_error_clear(err);
+	if (second == BF_ERR_CONFLICT && !bf_store_ignores_condition(r->arena, r->check->store, uri))
+		return write_file(r, uri, BF_STORE_REPLACE, err);
+	(void) bf_error(err, BF_ERR_UNSUPPORTED, "the store lets two servers create the same file");
+	err->hint = "Use a store that supports conditional writes with the header If-None-Match.";
+	return BF_ERR_UNSUPPORTED;
+}
+
+BfStatus
+bf_store_check_leases(BfArena *a, BfAccessCheck *t, BfError *err)
+{
+	Run r = run_of(a, t);
+	const char *uri;
+
+	skip_from(t, BF_ACCESS_LOGIN, t->read_only);
+	BF_TRY(name_file(&r, &uri, err));
+	BF_TRY(try_missing_file(&r, uri, err));
+	if (t->read_only != NULL)
+		return BF_OK;
+	BF_TRY(try_remove(&r, uri, err));
+	if (has_failed(&r, BF_ACCESS_REMOVE))
+	{
+		t->results[BF_ACCESS_WRITE].skipped = "the file could not be removed again";
+		return BF_OK;
+	}
+	t->written = uri;
+	BF_TRY(note(&r, BF_ACCESS_WRITE, write_like_lease(&r, uri, err), err));
+	BF_TRY(try_remove(&r, uri, err));
+	t->written = NULL;
+	return BF_OK;
 }

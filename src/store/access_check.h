@@ -9,6 +9,9 @@
 
 #include "store/store.h"
 
+/* The directory of a warehouse that has its leases. */
+#define BF_LEASES_DIR "_leases"
+
 typedef enum BfAccessStep
 {
 	BF_ACCESS_LOGIN,
@@ -43,5 +46,8 @@ typedef struct BfAccessCheck
  * cancel, a host error or lack of memory. The caller must then remove the file t->written, if that
  * is set. */
 extern BfStatus bf_store_check_access(BfArena *a, BfAccessCheck *t, BfError *err) BF_MUST_CHECK;
+/* The same for a directory of leases, with only the steps read and write. It reads a missing file,
+ * creates one twice, and replaces it. */
+extern BfStatus bf_store_check_leases(BfArena *a, BfAccessCheck *t, BfError *err) BF_MUST_CHECK;
 
 #endif

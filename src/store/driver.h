@@ -55,6 +55,10 @@ typedef struct BfStoreDriver
 	 * and when the arena is freed. */
 	void (*abort)(void *writer, bool may_wait);
 
+	/* True if the store has turned out to ignore the condition of BF_STORE_IF_ABSENT, so that the
+	 * driver can only look before it writes. Makes no request. May be NULL. */
+	bool (*ignores_condition)(BfArena *a, BfStore *store, const BfUri *uri);
+
 	/* Returns a file's size, time and version. A missing file, or a mere key prefix, gives BF_OK
 	 * with BF_PATH_MISSING. */
 	BfStatus (*stat)(BfArena *a, BfStore *store, const BfUri *uri, BfStoreInfo *info, BfError *err);
@@ -74,6 +78,10 @@ typedef struct BfStoreDriver
 	int64_t gap_bytes;	  /* two ranges with a smaller gap are best read in one request */
 	int32_t requests_max; /* maximum number of concurrent requests */
 } BfStoreDriver;
+
+/* After a file was created with BF_STORE_IF_ABSENT: true if two writers can both succeed in that.
+ */
+extern bool bf_store_ignores_condition(BfArena *a, BfStore *store, const char *uri);
 
 /* Error hints: for each kind of request, a sentence that names the permission that the store
  * requires. */

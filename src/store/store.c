@@ -456,6 +456,17 @@ hash_version(BfStoreInfo *info)
 		info->file.inode = bf_hash(0, info->version, strlen(info->version));
 }
 
+bool
+bf_store_ignores_condition(BfArena *a, BfStore *store, const char *uri)
+{
+	const BfStoreDriver *driver;
+	BfUri parsed;
+	BfError ignored = {0};
+
+	return resolve(a, store, uri, &parsed, &driver, &ignored) == BF_OK &&
+		   driver->ignores_condition != NULL && driver->ignores_condition(a, store, &parsed);
+}
+
 BfStatus
 bf_store_stat(BfArena *a, BfStore *store, const char *uri, BfStoreInfo *info, BfError *err)
 {

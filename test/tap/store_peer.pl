@@ -17,7 +17,7 @@
 #     redirect URL              307
 #     echo                      an error that quotes the request's credentials
 #   clear                     no more of those
-# A worker renews its lease at any moment, so the log and the commands `on` pass over the requests for leases.
+# A worker renews its lease at any moment, so the log and the commands `on` pass over the requests for leases, until `set leases 1`.
 use strict;
 use warnings;
 use FindBin;
@@ -88,7 +88,7 @@ sub answer
 	my ($r, $client) = @_;
 	return (as_text($r, script($r->{body})), 1) if $r->{path} eq '/_script';
 	return (as_text($r, 200, {}, join '', splice @log), 1) if $r->{path} eq '/_log';
-	return (as_text($r, serve($r)), 1) if $r->{path} =~ m{/_leases/}x;
+	return (as_text($r, serve($r)), 1) if $r->{path} =~ m{/_leases/}x && !$set{leases};
 	my $line = "$r->{method} $r->{target}";
 	push @log, join(' ', $line, map { "$_=$r->{headers}{$_}" } grep { !/^(?:accept|user-agent)$/ } sort keys %{ $r->{headers} })
 		. ($set{delay} ? ' at=' . clock_gettime(CLOCK_MONOTONIC) : '') . "\n";

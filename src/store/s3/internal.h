@@ -30,6 +30,8 @@ extern void bfi_s3_judge_encryption(BfRemote *r, BfHttpVerdict *verdict);
 /* ---- uploading and removing objects (write.c) ---- */
 
 extern const BfUploadSteps bfi_s3_upload;
+/* See BfStoreDriver.ignores_condition. */
+extern bool bfi_s3_ignores_condition(BfArena *a, BfStore *store, const BfUri *uri);
 extern BfStatus
 bfi_s3_remove(BfTarget to, const BfUri *uris, int32_t n, BfError *err) BF_MUST_CHECK;
 

@@ -20,6 +20,10 @@ remove_files(BfArena *a, BfStore *store, const BfUri *uris, int32_t n, BfError *
 	return bfi_s3_remove((BfTarget){&protocol, store, uris, false}, uris, n, err);
 }
 
-const BfStoreDriver bf_store_s3 = {BF_FETCH_MEMBERS,	   BF_UPLOAD_MEMBERS,
-								   .protocol = &protocol,  .stat = bf_object_stat_file,
-								   .list = bf_bucket_list, .remove = remove_files};
+const BfStoreDriver bf_store_s3 = {BF_FETCH_MEMBERS,
+								   BF_UPLOAD_MEMBERS,
+								   .protocol = &protocol,
+								   .stat = bf_object_stat_file,
+								   .list = bf_bucket_list,
+								   .remove = remove_files,
+								   .ignores_condition = bfi_s3_ignores_condition};

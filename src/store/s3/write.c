@@ -36,6 +36,12 @@ condition_of(const BfUpload *u, BfArena *a)
 	return u->to.store->config.settings.s3_endpoint == NULL ? HONOURED : UNKNOWN;
 }
 
+bool
+bfi_s3_ignores_condition(BfArena *a, BfStore *store, const BfUri *uri)
+{
+	return condition_of(&(BfUpload){.to = bf_target_of(store, uri)}, a) == USELESS;
+}
+
 static void
 learn(const BfUpload *u, BfArena *a, Condition condition)
 {

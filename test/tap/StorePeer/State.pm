@@ -20,6 +20,7 @@ our %set = (
 	tokens => 1, # 0: listings have no continuation tokens
 	public => 0, # 1: requests need no credentials
 	customer_keys => 0, # 1: an object is read only with the customer key that it was written with
+	leases => 0, # 1: requests for leases are logged and scripted too
 	lifetime => 3600, # of temporary keys
 );
 our %objects; # "bucket/key" => {bytes, etag, time, key, meta}

@@ -23,6 +23,7 @@ typedef struct Place
 	BifangOptions options;
 	BfArena *arena;
 	BfAccessCheck check;
+	bool has_leases;
 } Place;
 
 /* ---- after a cancel ---- */
@@ -82,7 +83,8 @@ run(void *arg)
 
 	bifang_options_check_read(&p->options);
 	p->check.store = bifang_store_of(&p->options);
-	BIFANG_CALL(bf_store_check_access, p->arena, &p->check);
+	BIFANG_CALL((p->has_leases ? bf_store_check_leases : bf_store_check_access), p->arena,
+				&p->check);
 }
 
 static const ErrorData *
@@ -140,6 +142,7 @@ try_place(BifangServerCheck *t, const BifangOptions *o, const char *dir, const c
 	if (no_role != NULL)
 		p->check.read_only = "the server may not write";
 	error = attempt_and_tidy(p);
+	t->has_logged_in = error == NULL && p->check.results[BF_ACCESS_LOGIN].failure.code == BF_OK;
 	for (BfAccessStep step = BF_ACCESS_LOGIN; step < BF_ACCESS_STEPS; step++)
 		if (error != NULL && step == BF_ACCESS_LOGIN)
 			bifang_step_failed(t, step, error, NULL);
@@ -147,6 +150,31 @@ try_place(BifangServerCheck *t, const BifangOptions *o, const char *dir, const c
 			bifang_step_skipped(t, step, "the login has failed");
 		else if (no_role != NULL && step == BF_ACCESS_WRITE)
 			bifang_step_failed(t, step, no_role, "Grant that role to the server's owner.");
+		else
+			show_result(t, step, &p->check.results[step]);
+	bifang_arena_free(p->arena);
+}
+
+static void
+try_leases(BifangServerCheck *t)
+{
+	const char *dir = psprintf("%s/" BF_LEASES_DIR, t->options.warehouse);
+	Place *p = palloc(sizeof *p);
+	const ErrorData *error;
+
+	*p = (Place){t->options,
+				 bifang_arena(CurrentMemoryContext, "lease check", BIFANG_ARENA_MAX_METADATA),
+				 .check = {.dir = dir, .read_only = t->read_only}, .has_leases = true};
+	if (t->read_only == NULL && bifang_attempt(check_writing, &p->options) != NULL)
+		p->check.read_only = "the server may not write";
+	t->part = "lease";
+	t->target = bifang_shown(dir);
+	error = t->has_logged_in ? attempt_and_tidy(p) : NULL;
+	for (BfAccessStep step = BF_ACCESS_READ; step <= BF_ACCESS_WRITE; step++)
+		if (!t->has_logged_in)
+			bifang_step_skipped(t, step, "the login has failed");
+		else if (error != NULL)
+			bifang_step_failed(t, step, error, NULL);
 		else
 			show_result(t, step, &p->check.results[step]);
 	bifang_arena_free(p->arena);
@@ -195,6 +223,8 @@ bifang_check_server_stores(BifangServerCheck *t)
 		t->target = "embedded";
 		try_place(t, o, o->warehouse, NULL, t->read_only);
 	}
+	if (!embedded && o->format->lake && !o->remote_catalog)
+		try_leases(t);
 	if (o->offload_location != NULL)
 		try_option(t, "offload_location", o->offload_location, t->read_only);
 	for (p += strspn(p, ", "); *p != '\0'; p += strspn(p, ", "))

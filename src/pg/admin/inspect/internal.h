@@ -84,6 +84,7 @@ typedef struct BifangServerCheck
 		const char *location;
 		const char *file; /* the table's metadata file; NULL if the catalog names none */
 	} table;
+	bool has_logged_in; /* at the directory that was tried last */
 } BifangServerCheck;
 
 /* These add a result row for a passed or skipped check. Texts are in the database's encoding. */

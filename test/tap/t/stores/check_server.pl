@@ -54,7 +54,8 @@ sub changes { return scalar grep { !/^(?:GET|HEAD)/x } store_requests(), $peer->
 
 server(s3 => "warehouse 's3://acme/wh', s3_endpoint '$store', allowed_locations 's3://in/a/ , https://files.example'", $keys);
 is(ours(q{SELECT string_agg(concat_ws(' ', part, target, step, result), ', ') FROM bifang.check_server('s3') WHERE part <> 'allowed_locations'}),
-	'catalog s3 login ok, catalog s3 write ok, ' . join(', ', map { "warehouse s3://acme/wh $_ ok" } qw(login list read write remove)), 'each step has a row');
+	'catalog s3 login ok, catalog s3 write ok, ' . join(', ', map { "warehouse s3://acme/wh $_ ok" } qw(login list read write remove))
+		. ', lease s3://acme/wh/_leases read ok, lease s3://acme/wh/_leases write ok', 'each step has a row');
 $http->put("$store/in/a/deep/file", { content => 'x' });
 is(check(s3 => 'allowed_locations'), 'ok ok ok' . ' skipped' x 7, 'allowed locations are only read');
 for my $case ([ 'list-type', 'ok failed ok ok ok', 's3:ListBucket' ], [ '^GET./acme/wh/', 'ok ok failed ok ok', 's3:GetObject' ],
@@ -77,6 +78,15 @@ unlike(check(s3 => 'warehouse', "$mapping (SET s3_access_key_id 'other', SET s3_
 store_script('clear', 'on 99 ^PUT after 400 Unlucky');
 like(check(s3 => 'warehouse'), qr/^ok\ ok\ skipped\ failed\ ok/x, 'a write fails after it has arrived');
 store_script('clear');
+store_script('set leases 1');
+like(refusing('^PUT.*_leases', 'AccessDenied', s3 => 'lease'), qr/^ok\ failed:.*s3:PutObject/x, 'a lease that cannot be written');
+like(refusing('^(GET|HEAD).*_leases', 'AccessDenied', s3 => 'lease'), qr/^failed\ .*report\ a\ missing\ file/x, 'a store that answers 403 for a missing file');
+for my $conditions (qw(ignored refused))
+{
+	store_script("set conditions $conditions");
+	like(check(s3 => 'lease'), qr/^ok\ failed:.*If-None-Match/x, "a store that has $conditions the condition of a write");
+}
+store_script('set conditions honoured', 'set leases 0');
 is(objects('acme'), q{}, 'no check has left a file');
 
 store_script('on 1 ^PUT after 503 SlowDown', 'on 9 ^PUT hang');
