@@ -64,3 +64,65 @@ bf_store_options_copy(BfArena *a, const BfTableOptions *o, const BfLoginOptions 
 	BF_STORE_LOGIN_OPTIONS(COPY_LOGIN)
 	return has_failed ? bf_arena_fail(a, 0, err) : BF_OK;
 }
+
+/* A value is "=" and its text, or nothing for NULL, and ends with a zero byte. */
+static BfStatus
+pack_text(BfBuffer *bytes, const char *value, BfError *err)
+{
+	if (value != NULL)
+		BF_TRY(bf_buffer_printf(bytes, err, "=%s", value));
+	return bf_buffer_append(bytes, "", 1, err);
+}
+
+static BfStatus
+pack_number(BfBuffer *bytes, int32_t value, BfError *err)
+{
+	return bf_buffer_append(bytes, &value, sizeof value, err);
+}
+
+static const char *
+unpack_text(const char **at)
+{
+	const char *value = *at;
+
+	*at += strlen(value) + 1;
+	return value[0] != '\0' ? value + 1 : NULL;
+}
+
+static int32_t
+unpack_number(const char **at)
+{
+	int32_t value;
+
+	memcpy(&value, *at, sizeof value);
+	*at += sizeof value;
+	return value;
+}
+
+#define PACK(value) BF_TRY(BY_TYPE(value, pack)(bytes, value, err));
+#define PACK_SETTING(member, ...) PACK(config->settings.member)
+#define PACK_LOGIN(member, ...) PACK(config->credentials.member)
+#define UNPACK(to) to = BY_TYPE(to, unpack)(&bytes);
+#define UNPACK_SETTING(member, ...) UNPACK(out->settings.member)
+#define UNPACK_LOGIN(member, ...) UNPACK(out->credentials.member)
+
+BfStatus
+bf_store_config_pack(const BfStoreConfig *config, BfBuffer *bytes, BfError *err)
+{
+	BF_ASSERT(config->vendor.get == NULL);
+	PACK(config->principal)
+	PACK(config->settings.of_superuser)
+	BF_STORE_OPTIONS(PACK_SETTING)
+	BF_STORE_LOGIN_OPTIONS(PACK_LOGIN)
+	return BF_OK;
+}
+
+void
+bf_store_config_unpack(const char *bytes, BfStoreConfig *out)
+{
+	memset(out, 0, sizeof *out);
+	UNPACK(out->principal)
+	UNPACK(out->settings.of_superuser)
+	BF_STORE_OPTIONS(UNPACK_SETTING)
+	BF_STORE_LOGIN_OPTIONS(UNPACK_LOGIN)
+}

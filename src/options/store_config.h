@@ -16,5 +16,12 @@ extern BfStatus bf_store_options_describe(const BfTableOptions *o, const BfLogin
 extern BfStatus
 bf_store_options_copy(BfArena *a, const BfTableOptions *o, const BfLoginOptions *login,
 					  BfStoreConfig *out, BfError *err) BF_MUST_CHECK;
+/*
+ * Append a configuration without a vendor as bytes, for another process of the same library, and
+ * read it from them. The bytes contain the credentials. The strings of *out point into them.
+ */
+extern BfStatus
+bf_store_config_pack(const BfStoreConfig *config, BfBuffer *bytes, BfError *err) BF_MUST_CHECK;
+extern void bf_store_config_unpack(const char *bytes, BfStoreConfig *out);
 
 #endif

@@ -73,11 +73,12 @@ copy_vectors(Relocation *r, const BfIceSnapshot *s, BfError *err)
 }
 
 BfStatus
-bf_ice_relocate(BfArena *a, const BfIceTable *t, const char *dir, const char **metadata_path,
-				BfError *err)
+bf_ice_relocate(BfArena *a, const BfIceTable *t, const char *dir, bool needs_original,
+				const char **metadata_path, BfError *err)
 {
 	const BfIceMetadata *m = t->metadata;
 	Relocation r = {.arena = a, .from = t, .to = *t};
+	const bool is_empty = m->snapshots.n == 0 && bf_ice_private_number(m) == 0 && !needs_original;
 	json_t *properties;
 	BfiCommit *c;
 
@@ -94,6 +95,7 @@ bf_ice_relocate(BfArena *a, const BfIceTable *t, const char *dir, const char **m
 	BF_TRY(bfi_commit_begin(c, err));
 	BF_TRY_PTR(a, c->dir, bf_arena_printf(a, "%s/metadata", dir), err);
 	BF_TRY(bfi_json_child(c->root, "properties", false, &properties, err));
-	BF_TRY(bfi_json_set(properties, BF_ICE_RELOCATED, json_string("true"), err));
+	BF_TRY(bfi_json_set(properties, BF_ICE_RELOCATED,
+						json_string(is_empty ? BF_ICE_RELOCATED_EMPTY : "true"), err));
 	return bfi_commit_publish(c, metadata_path, err);
 }

@@ -7,7 +7,7 @@ static BfLeaseAction
 give_up(BfLeaseRecord *lease, BfLeaseState state)
 {
 	lease->state = (char) state;
-	return BF_LEASE_RECORD;
+	return BF_LEASE_GIVE_UP;
 }
 
 static BfLeaseAction
@@ -17,14 +17,26 @@ watch(BfLeaseRecord *lease, const BfLeasePoll *look)
 		return give_up(lease, BF_LEASE_COPY);
 	lease->silent_looks = look->beat == lease->last_beat ? lease->silent_looks + 1 : 0;
 	lease->last_beat = look->beat;
-	return lease->silent_looks >= BF_LEASE_SILENT_LOOKS ? BF_LEASE_TAKE : BF_LEASE_RECORD;
+	if (lease->silent_looks == 0)
+		return BF_LEASE_ASK;
+	return lease->silent_looks >= BF_LEASE_SILENT_LOOKS ? BF_LEASE_TAKE : BF_LEASE_WAIT;
+}
+
+bool
+bf_lease_meets_twin(const BfLeaseRecord *lease, BfLeaseOrigin origin, const BfLeasePoll *look)
+{
+	if (origin != BF_LEASE_OWN || look->term != lease->term)
+		return false;
+	if (lease->state == BF_LEASE_HELD)
+		return look->has_twin;
+	return lease->state == BF_LEASE_WAITING && look->is_own && look->beat > lease->last_beat;
 }
 
 BfLeaseAction
 bf_lease_step(BfLeaseRecord *lease, BfLeaseOrigin origin, const BfLeasePoll *look)
 {
 	if (bf_lease_is_given_up(lease))
-		return BF_LEASE_RECORD;
+		return BF_LEASE_GIVE_UP;
 	if (origin == BF_LEASE_OWN && lease->state == BF_LEASE_HELD)
 	{
 		if (look->term == lease->term)
@@ -38,5 +50,5 @@ bf_lease_step(BfLeaseRecord *lease, BfLeaseOrigin origin, const BfLeasePoll *loo
 	if (origin == BF_LEASE_OWN && look->term == lease->term)
 		return watch(lease, look);
 	*lease = (BfLeaseRecord){BF_LEASE_WAITING, look->term, look->beat, look->beat, 0};
-	return BF_LEASE_RECORD;
+	return BF_LEASE_ASK;
 }

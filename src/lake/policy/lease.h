@@ -13,7 +13,7 @@
 #define BF_LEASE_SILENT_LOOKS 4
 /*
  * A promoted standby stops waiting for the lease after this many further heartbeats, which show
- * that the owner is alive.
+ * that the owner is alive. A holder answers each question with as many heartbeats.
  */
 #define BF_LEASE_LIVING_BEATS 6
 
@@ -56,9 +56,11 @@ typedef enum BfLeaseOrigin
 
 typedef enum BfLeaseAction
 {
-	BF_LEASE_RENEW,	 /* write a new heartbeat; the lease record is unchanged */
-	BF_LEASE_RECORD, /* store the changed lease record */
-	BF_LEASE_TAKE	 /* take the lease by creating the next term */
+	BF_LEASE_RENEW,	  /* write a new heartbeat; the lease record is unchanged */
+	BF_LEASE_ASK,	  /* ask the holder for heartbeats */
+	BF_LEASE_WAIT,	  /* the holder has not answered yet */
+	BF_LEASE_GIVE_UP, /* another server has the lease for good */
+	BF_LEASE_TAKE	  /* take the lease by creating the next term */
 } BfLeaseAction;
 
 /* Has the server given the lease up, so that it needs no more polls? */
@@ -68,6 +70,9 @@ bf_lease_is_given_up(const BfLeaseRecord *lease)
 	return lease->state == BF_LEASE_COPY || lease->state == BF_LEASE_LOST;
 }
 
+/* Does the poll prove that another server runs as this very node? Call it before bf_lease_step. */
+extern bool
+bf_lease_meets_twin(const BfLeaseRecord *lease, BfLeaseOrigin origin, const BfLeasePoll *look);
 /* Updates the lease record from a poll, and returns the action that the server must take. */
 extern BfLeaseAction
 bf_lease_step(BfLeaseRecord *lease, BfLeaseOrigin origin, const BfLeasePoll *look);

@@ -7,6 +7,8 @@
 #include "pg/entry/internal.h"
 
 #include "catalog/pg_class.h"
+#include "catalog/pg_foreign_server.h"
+#include "catalog/pg_user_mapping.h"
 #include "foreign/foreign.h"
 #include "miscadmin.h"
 #include "optimizer/geqo.h"
@@ -33,6 +35,7 @@
 #include "pg/ingest/hooks.h"
 #include "pg/query/hooks.h"
 #include "pg/scan/read/past.h"
+#include "pg/server/changed.h"
 #include "pg/server/dump_script.h"
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
@@ -372,6 +375,9 @@ on_object_access(ObjectAccessType access, Oid class, Oid object, int column, voi
 	bifang_ddl_follow_object(access, class, object, column, arg);
 	if (access == OAT_DROP)
 		bifang_mirrors_follow_drop(class, object);
+	/* The lease keeper must forget the credentials. */
+	if (access == OAT_DROP && (class == UserMappingRelationId || class == ForeignServerRelationId))
+		bifang_changed_note(BIFANG_CHANGED_LIST);
 }
 
 /* ---- messages ---- */

@@ -34,6 +34,7 @@
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
 #include "pg/table/ledger/locks.h"
+#include "pg/table/owner/keeping.h"
 
 #define LOOK_MS 200
 #define TELL_MS 5000
@@ -78,7 +79,7 @@ bifang_lag_text(const BfBacklogPart *p, BfLagOver over)
 int
 bifang_free_worker_slots(void)
 {
-	int n_free = max_worker_processes;
+	int n_free = max_worker_processes - bifang_keeper_has_idle_visitor();
 
 	for (int i = pgstat_fetch_stat_numbackends(); i > 0; i--)
 		n_free -= bifang_backend_status(i)->backendStatus.st_backendType == B_BG_WORKER;

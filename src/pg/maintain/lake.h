@@ -49,8 +49,8 @@ extern List *bifang_tables_of(Oid relid);
  * later table stays locked, all work is rolled back and begins again with that table. The `bytes`
  * of `state` are then restored.
  */
-extern void bifang_maintain_tables_of(Oid relid, void (*work)(Oid relid, void *state), void *state,
-									  Size bytes);
+extern void
+bifang_maintain_tables_of(Oid relid, void (*work)(Oid relid, void *state), void *state, Size bytes);
 /* Is it a foreign table of ours whose lake table this database maintains? */
 extern bool bifang_relation_is_managed(Oid relid);
 /* Raises if the relation is a second name for a lake table. */

@@ -15,8 +15,12 @@
  * options, and their undelivered changes for an outside catalog.
  */
 #define BIFANG_CHANGED_LIST 0
-/* Pseudo table id whose counter a database increments to have the worker check its leases. */
+/* Pseudo table id whose counter tracks the database's leases. */
 #define BIFANG_CHANGED_LEASES (-1)
+/* Pseudo table id whose counter grows whenever a worker finds that the database has leases. */
+#define BIFANG_CHANGED_HAS_LEASES (-2)
+/* Pseudo table id whose counter grows when garbage of a table was removed from a store. */
+#define BIFANG_CHANGED_GARBAGE(table_id) (-2 - (table_id))
 
 /*
  * Records whether the transaction has written anything. Call it before a commit, after all writes.

@@ -18,6 +18,7 @@ static const struct
 	[BIFANG_SHARED_ACTIVITY] = {"bifang activity", 1024 * BIFANG_SHARED_ACTIVITY_BYTES / 4},
 	[BIFANG_SHARED_LOADS] = {"bifang loaded keys", 1},
 	[BIFANG_SHARED_OUTAGES] = {"bifang outages", 192},
+	[BIFANG_SHARED_KEEPER] = {"bifang lease keeper", 8},
 };
 
 static pg_atomic_uint32 *attached[BIFANG_SHARED_KINDS];

@@ -16,12 +16,15 @@
 #include "iceberg/commit/relocate.h"
 #include "iceberg/spec/shared.h"
 #include "pg/catalog/cache.h"
+#include "pg/catalog/identity.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/walls.h"
+#include "pg/server/attempt.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
 #include "pg/table/owner/lease.h"
@@ -72,6 +75,34 @@ bifang_lease_await_decision(const char *place, const char *what)
 	}
 }
 
+typedef struct Relocated
+{
+	const BifangLakeTable *row;
+	bool was_empty;
+} Relocated;
+
+static void
+find_relocation(void *arg)
+{
+	Relocated *r = arg;
+	const BfIceTable *t = bifang_lake_table(CurrentMemoryContext, bifang_store_of_row(r->row),
+											r->row->metadata_location);
+	const char *value = bf_ice_property(t->metadata, BF_ICE_RELOCATED);
+
+	r->was_empty = value != NULL && strcmp(value, BF_ICE_RELOCATED_EMPTY) == 0;
+}
+
+bool
+bifang_table_reads_original(const BifangLakeTable *row)
+{
+	Relocated r = {row, false};
+
+	if (bf_location_original_length(bifang_table_directory(row->metadata_location)) == 0)
+		return false;
+	(void) bifang_attempt(find_relocation, &r);
+	return !r.was_empty;
+}
+
 /* Makes a metadata file in another directory the table's, and opens the table there. */
 static void
 reopen(BifangTable *t, const char *path)
@@ -86,12 +117,23 @@ reopen(BifangTable *t, const char *path)
 	t->ice = bifang_lake_table(CurrentMemoryContext, t->ice->location.store, path);
 }
 
-/* Commits the table's metadata in another directory. */
+static bool
+has_ledger_files(const BifangTable *t)
+{
+	bifang_foreach (const BifangLedger, l, bifang_catalog_ledgers(t->row.id, SnapshotSelf))
+		if (l->offload_path != NULL ||
+			(!l->in_wal && strcmp(l->origin, bifang_catalog_origin()) != 0))
+			return true;
+	return false;
+}
+
+/* Commits the table's metadata in another directory. The copy of a whole cluster stays a copy. */
 static void
-relocate(BifangTable *t, const char *dir)
+relocate(BifangTable *t, const char *dir, bool is_from_template)
 {
 	BfArena *a = bifang_arena(CurrentMemoryContext, "relocation", BIFANG_ARENA_MAX_METADATA);
-	const char *path = pstrdup(BIFANG_RESULT(const char *, bf_ice_relocate, a, t->ice, dir));
+	const char *path = pstrdup(BIFANG_RESULT(const char *, bf_ice_relocate, a, t->ice, dir,
+											 !is_from_template || has_ledger_files(t)));
 
 	bifang_arena_free(a);
 	bifang_remove_on_abort(path, 0);
@@ -105,6 +147,9 @@ move_to_own_directory(BifangTable *t)
 	const BifangMark ours = bifang_mark_ours(t->uuid, t->row.ns, t->row.name);
 	const char *dir =
 		psprintf("%s/" BF_COPIES_DIR "/%s", bf_location_root(at), bifang_lease_id(&ours));
+	BifangMark m;
+	const bool is_from_template = bifang_mark_read(at->store, at->found, &m) == BIFANG_MARK_READ &&
+								  bifang_owner_lives(m.origin);
 
 	/* A former primary is about to be demoted, or needs an operator. */
 	if (!bifang_lease_is_held(ours.identity, dir) ||
@@ -113,7 +158,9 @@ move_to_own_directory(BifangTable *t)
 	bifang_table_begin_lease(&t->row);
 	(void) bifang_store_put(at->store, psprintf("%s/" BF_OWNER_FILE, dir), bifang_mark_text(&ours),
 							BF_STORE_REPLACE);
-	relocate(t, dir);
+	relocate(t, dir, is_from_template);
+	if (!bifang_table_reads_original(&t->row))
+		return;
 	ereport(NOTICE,
 			(errmsg("lake table %s.%s is a copy, and gets a directory of its own for new files",
 					t->row.ns, t->row.name),
@@ -127,7 +174,7 @@ bifang_table_leave_own_directory(BifangTable *t)
 
 	if (at->original != NULL &&
 		bifang_owner_of(at->store, at->original, t->uuid) == BIFANG_OWNER_OURS)
-		relocate(t, at->original);
+		relocate(t, at->original, false);
 }
 
 static BifangOwner
@@ -196,15 +243,18 @@ bifang_table_ownership_problem(const BifangLakeTable *row)
 	const bool has_lost = bifang_lease_has_state(dir, BF_LEASE_LOST);
 	const bool waits = bifang_lease_has_state(dir, BF_LEASE_WAITING);
 
-	if (RecoveryInProgress() ||
-		(bf_location_original_length(dir) == 0 &&
-		 (!(has_lost || waits || bifang_lease_has_state(dir, BF_LEASE_COPY)) ||
-		  bifang_owner_of(bifang_store_of_row(row), dir, NULL) != BIFANG_OWNER_COPY)))
+	if (RecoveryInProgress())
 		return NULL;
+	if (!bifang_table_reads_original(row) &&
+		(!(has_lost || waits || bifang_lease_has_state(dir, BF_LEASE_COPY)) ||
+		 (bf_location_original_length(dir) == 0 &&
+		  bifang_owner_of(bifang_store_of_row(row), dir, NULL) != BIFANG_OWNER_COPY)))
+		return bifang_lease_problem(dir);
 	if (bifang_lease_is_undecided(dir))
 		return "this server is waiting for the lease of its warehouse; see bifang.leases";
 	return has_lost ? "another server has taken the lease of its warehouse; to take it back, stop "
 					  "that server and call bifang.adopt()"
 					: "it is a copy that reads files which the original may delete; if the "
-					  "original is gone for good, call bifang.adopt()";
+					  "original is gone for good, call bifang.adopt(), and otherwise "
+					  "bifang.move_to_warehouse() for files of its own";
 }

@@ -10,6 +10,7 @@
 #include "storage/shm_mq.h"
 
 #include "pg/catalog/tables/tables.h"
+#include "pg/table/owner/keeping.h"
 #include "pg/worker/worker.h"
 #include "lake/policy/task.h"
 
@@ -48,6 +49,43 @@ bifang_queue_at(BifangWorkerShared *desk, BifangQueue queue)
 }
 
 #define BIFANG_LIBRARY "bifang_fdw"
+
+/* process.c */
+
+/*
+ * For a process that starts on a standby too. Waits until the server is a primary, and calls
+ * `meanwhile` several times a second.
+ */
+extern void bifang_await_promotion(void (*meanwhile)(void));
+
+/* visitor.c */
+
+/* The shared memory of one visit of a database. A queue follows the verdicts. */
+typedef struct BifangVisit
+{
+	Oid database;
+	int n_verdicts;
+	BifangLeaseVerdict verdicts[FLEXIBLE_ARRAY_MEMBER];
+} BifangVisit;
+
+/* A visit's first message. Each lease of the database follows in a message of its own. */
+typedef struct BifangVisitReport
+{
+	int n_leases;
+	uint32 changes; /* bifang_lease_changes() before the leases were read */
+} BifangVisitReport;
+
+static inline Size
+bifang_visit_queue_offset(int n_verdicts)
+{
+	return MAXALIGN(offsetof(BifangVisit, verdicts) +
+					sizeof(BifangLeaseVerdict) * (Size) n_verdicts);
+}
+
+/* Returns a number that changes with the database's leases, foreign servers and user mappings. */
+extern uint32 bifang_lease_changes(Oid database);
+/* False: no worker slot is free. */
+extern bool bifang_visitor_register(void);
 
 /* listing.c */
 

@@ -5,6 +5,7 @@
  * it reads pg_database every second, because whoever drops, renames, moves or copies a database
  * waits five seconds for them to leave.
  */
+#include "pg/ingest/mirrors.h"
 #include "pg/maintain/lag.h"
 #include "pg/maintain/backlog.h"
 #include "pg/server/activity.h"
@@ -28,14 +29,17 @@
 #include "pg/server/version.h"
 #include "pg/worker/scheduler.h"
 #include "pg/table/ledger/locks.h"
+#include "pg/table/owner/keeping.h"
 
 #define RESTART_S 5
+#define KEEPER_RESTART_S 1
 #define WATCH_US USECS_PER_SEC
 
 typedef struct Launcher
 {
 	int64 napped_at;
 	int64 watched_at;
+	uint32 decisions; /* of leases; their tables are scheduled without waiting for the nap's end */
 	bool has_reloaded;
 	bool says_it_runs; /* it holds the lock that bifang_maintenance_runs() tests */
 } Launcher;
@@ -43,6 +47,7 @@ typedef struct Launcher
 static void
 at_exit(int code, Datum arg)
 {
+	pg_atomic_write_u32(&bifang_keeper_shared()->launcher, 0);
 	bifang_pool_terminate(true);
 }
 
@@ -83,7 +88,6 @@ end_nap(Launcher *l, int64 now)
 	watch_databases(l, now);
 	pgstat_clear_snapshot();
 	room = bf_pool_count(&bifang_roster.pool, NULL) + bifang_free_worker_slots();
-	room -= bifang_leases_need_slot();
 	bifang_roster.pool.size = Max(1, Min(bifang_max_workers, room));
 	bifang_roster.pool.nap = bifang_worker_naptime_s * USECS_PER_SEC;
 	bf_roster_report(&bifang_roster, bifang_activities(), now);
@@ -112,20 +116,26 @@ static int64
 do_round(Launcher *l, int64 now)
 {
 	int64 wake;
-	int64 next_look;
+	const uint32 decisions = pg_atomic_read_u32(&bifang_keeper_shared()->decisions);
 
-	if (bifang_leases_take_news() || l->has_reloaded || now < l->napped_at ||
+	if (decisions != l->decisions || l->has_reloaded || now < l->napped_at ||
 		now >= l->napped_at + bifang_roster.pool.nap)
 		end_nap(l, now);
 	else if (bf_pool_needs_watching(&bifang_roster.pool) && now >= l->watched_at + WATCH_US)
 		watch_databases(l, now);
 	wake = bifang_pool_work(now);
-	next_look = bifang_leases_tend(now);
-	wake = Min(wake, next_look);
+	l->decisions = decisions;
 	say_whether_it_runs(l);
 	if (bf_pool_needs_watching(&bifang_roster.pool))
 		wake = Min(wake, l->watched_at + WATCH_US);
 	return Min(wake, l->napped_at + bifang_roster.pool.nap);
+}
+
+static void
+stand_by(void)
+{
+	bifang_slots_drop_on_standby();
+	bifang_standby_prune_caches();
 }
 
 void
@@ -138,9 +148,10 @@ bifang_launcher_main(Datum arg)
 	pqsignal(SIGTERM, SignalHandlerForShutdownRequest);
 	pqsignal(SIGINT, BIFANG_SIG_IGN);
 	BackgroundWorkerUnblockSignals();
-	bifang_await_promotion();
+	bifang_await_promotion(stand_by);
 	BackgroundWorkerInitializeConnection(NULL, NULL, 0);
 	before_shmem_exit(at_exit, 0);
+	pg_atomic_write_u32(&bifang_keeper_shared()->launcher, (uint32) MyProcPid);
 	bifang_roster.host = bifang_host();
 	MemoryContextSwitchTo(TopMemoryContext);
 	for (;;)
@@ -171,5 +182,9 @@ bifang_worker_init(void)
 	bifang_worker_describe(&w, "bifang_launcher_main", "bifang launcher", InvalidOid);
 	w.bgw_start_time = BgWorkerStart_ConsistentState;
 	w.bgw_restart_time = RESTART_S;
+	RegisterBackgroundWorker(&w);
+	bifang_worker_describe(&w, "bifang_keeper_main", "bifang lease keeper", InvalidOid);
+	w.bgw_start_time = BgWorkerStart_ConsistentState;
+	w.bgw_restart_time = KEEPER_RESTART_S;
 	RegisterBackgroundWorker(&w);
 }

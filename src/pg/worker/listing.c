@@ -132,7 +132,7 @@ note_leases(void *listing)
 		if (bifang_lease_has_state(warehouse, BF_LEASE_WAITING))
 			l->waiting = lappend(l->waiting, makeString(warehouse));
 	if (bifang_leases_to_keep() != NIL)
-		bifang_changed_notify(BIFANG_CHANGED_LEASES);
+		bifang_changed_notify(BIFANG_CHANGED_HAS_LEASES);
 }
 
 static void

@@ -6,14 +6,20 @@
 #include <signal.h>
 
 #include "access/xact.h"
+#include "access/xlog.h"
 #include "miscadmin.h"
 #include "postmaster/interrupt.h"
+#include "storage/ipc.h"
+#include "storage/latch.h"
 #include "tcop/tcopprot.h"
 #include "utils/guc.h"
 #include "utils/memutils.h"
 
 #include "pg/server/roles.h"
 #include "pg/server/sql.h"
+#include "pg/server/version.h"
+
+#define PROMOTION_POLL_MS 200
 
 void
 bifang_worker_describe(BackgroundWorker *w, const char *function, const char *type, Oid database)
@@ -29,6 +35,23 @@ bifang_worker_describe(BackgroundWorker *w, const char *function, const char *ty
 	strlcpy(w->bgw_name, type, sizeof w->bgw_name);
 	if (OidIsValid(database))
 		snprintf(w->bgw_name, sizeof w->bgw_name, "%s of database %u", type, database);
+}
+
+void
+bifang_await_promotion(void (*meanwhile)(void))
+{
+	static uint32 event = 0;
+
+	while (RecoveryInProgress())
+	{
+		meanwhile();
+		(void) WaitLatch(MyLatch, WL_LATCH_SET | WL_TIMEOUT | WL_EXIT_ON_PM_DEATH,
+						 PROMOTION_POLL_MS, bifang_wait_event(&event, "BifangLauncherMain"));
+		ResetLatch(MyLatch);
+		CHECK_FOR_INTERRUPTS();
+		if (ShutdownRequestPending)
+			proc_exit(1);
+	}
 }
 
 /* The settings for the whole life of a background worker. The last name is NULL. */

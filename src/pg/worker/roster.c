@@ -17,6 +17,7 @@
 
 #include "pg/server/activity.h"
 #include "pg/server/error.h"
+#include "pg/server/lists.h"
 
 /* What an interrupted DROP DATABASE leaves in datconnlimit. Older minor releases have no name for
  * it. */
@@ -67,36 +68,47 @@ bifang_roster_give_up(void)
 }
 
 /* A database that takes no connections, or is a template, is not maintained. */
-static void
-read_databases(void)
+bool
+bifang_maintained_databases(List **oids)
 {
-	Relation rel = table_open(DatabaseRelationId, NoLock);
-	TableScanDesc scan = table_beginscan_catalog(rel, 0, NULL);
+	Relation rel;
+	TableScanDesc scan;
 	HeapTuple tuple;
 
-	bf_roster_lose_databases(&bifang_roster);
+	*oids = NIL;
+	(void) GetTransactionSnapshot();
+	if (!ConditionalLockRelationOid(DatabaseRelationId, AccessShareLock))
+		return false;
+	rel = table_open(DatabaseRelationId, NoLock);
+	scan = table_beginscan_catalog(rel, 0, NULL);
 	while (HeapTupleIsValid(tuple = heap_getnext(scan, ForwardScanDirection)))
 	{
 		const FormData_pg_database *form = (Form_pg_database) GETSTRUCT(tuple);
-		BfRosterDatabase *d;
 
-		if (!form->datallowconn || form->datistemplate ||
-			form->datconnlimit == INVALID_DATABASE_LIMIT)
-			continue;
-		BIFANG_CALL(bf_roster_database, &bifang_roster, form->oid, GetCurrentTimestamp(), &d);
-		d->is_found = true;
+		if (form->datallowconn && !form->datistemplate &&
+			form->datconnlimit != INVALID_DATABASE_LIMIT)
+			*oids = lappend_oid(*oids, form->oid);
 	}
 	table_endscan(scan);
 	table_close(rel, NoLock);
+	return true;
 }
 
 void
 bifang_roster_find_databases(void)
 {
+	List *oids;
+
 	StartTransactionCommand();
-	(void) GetTransactionSnapshot();
-	if (ConditionalLockRelationOid(DatabaseRelationId, AccessShareLock))
-		read_databases();
+	if (bifang_maintained_databases(&oids))
+		bf_roster_lose_databases(&bifang_roster);
+	bifang_foreach_oid (oid, oids)
+	{
+		BfRosterDatabase *d;
+
+		BIFANG_CALL(bf_roster_database, &bifang_roster, oid, GetCurrentTimestamp(), &d);
+		d->is_found = true;
+	}
 	CommitTransactionCommand();
 	MemoryContextSwitchTo(TopMemoryContext);
 	close_databases();

@@ -6,6 +6,8 @@
 
 #include "postgres.h"
 
+#include "nodes/pg_list.h"
+
 #include "lake/policy/roster.h"
 
 extern BfRoster bifang_roster;
@@ -17,6 +19,8 @@ extern BfRoster bifang_roster;
  * pg_database is locked.
  */
 extern void bifang_roster_find_databases(void);
+/* In a transaction: returns the OIDs of those databases. False if pg_database is locked. */
+extern bool bifang_maintained_databases(List **oids);
 /*
  * True if a command that needs the database free of connections is dropping, renaming, moving or
  * copying it.
@@ -25,21 +29,8 @@ extern bool bifang_database_is_locked(Oid database);
 /* Stops scheduling work for all databases, and forgets the databases that have no worker. */
 extern void bifang_roster_give_up(void);
 
-/* Periodic checks of warehouse leases. See leases.c. */
-
-/* Waits until the server is a primary. Meanwhile it records that the standby is streaming. */
-extern void bifang_await_promotion(void);
 /* Takes the next step in pruning a standby's caches (standby.c). It does not wait. */
 extern void bifang_standby_prune_caches(void);
-/* Starts the checks of warehouse leases that are due, and returns the time of the next check. */
-extern int64 bifang_leases_tend(int64 now);
-/*
- * True if a check has ended since the last call that may have decided who holds a lease. The
- * lease's tables are then scheduled at once, without waiting for the end of the nap time.
- */
-extern bool bifang_leases_take_news(void);
-/* True if the pool must leave a background worker slot free for the checks of leases. */
-extern bool bifang_leases_need_slot(void);
 
 /* The worker processes. See pool.c. */
 

@@ -9,7 +9,7 @@
 
 #include "postmaster/bgworker.h"
 
-/* Registers the launcher when the library is preloaded. */
+/* Registers the launcher and the lease keeper when the library is preloaded. */
 extern void bifang_worker_init(void);
 /* Starts the follower of a schema's mirrors, which begins once this transaction has ended. */
 extern void bifang_start_follower(Oid schema);
@@ -31,7 +31,10 @@ extern PGDLLEXPORT void bifang_follower_main(Datum arg);
 extern PGDLLEXPORT void bifang_feed_follower_main(Datum arg);
 extern PGDLLEXPORT void bifang_copier_main(Datum arg);
 extern PGDLLEXPORT void bifang_prune_main(Datum arg);
-extern PGDLLEXPORT void bifang_lease_main(Datum arg);
+
+/* Neither has an argument. */
+extern PGDLLEXPORT void bifang_keeper_main(Datum arg);
+extern PGDLLEXPORT void bifang_visitor_main(Datum arg);
 
 /* Before a commit: notes the tables whose outside catalogs are to get the transaction's changes. */
 extern void bifang_delivery_prepare(void);

@@ -15,6 +15,7 @@
 
 #include "pg/catalog/feeds.h"
 #include "pg/dml/change/concurrent_move.h"
+#include "pg/dml/change/turn.h"
 #include "pg/ingest/job/ingest.h"
 #include "pg/maintain/job_history.h"
 #include "pg/maintain/lake.h"
@@ -127,7 +128,7 @@ bifang_flush_for_vacuum(Oid relid)
 {
 	const BifangJobHistory history = ingest_and_begin(relid, NIL, bifang_job_history_begin_asked);
 
-	bifang_concurrent_move_run(bifang_table_begin_writes(relid, "VACUUM"), false,
+	bifang_concurrent_move_run(bifang_table_begin_writes(relid, "VACUUM"), bifang_turn_brief_ms(),
 							   publish_beside_writers, &(Publishing){relid, &history, NULL});
 	deliver_earlier(relid);
 }
@@ -141,7 +142,7 @@ bifang_flush_for_load(Oid relid, const List *left_out)
 	const int64 table_id = lock_if_unpublished(relid, began);
 
 	if (table_id != 0)
-		bifang_concurrent_move_run(table_id, true, publish_beside_writers,
+		bifang_concurrent_move_run(table_id, 0, publish_beside_writers,
 								   &(Publishing){relid, &history, began});
 	else
 		bifang_job_history_end(&history);

@@ -24,6 +24,7 @@
 #include "pg/catalog/option/options.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/dml/change/concurrent_move.h"
+#include "pg/dml/change/turn.h"
 #include "pg/maintain/backlog.h"
 #include "pg/admin/calls/flush.h"
 #include "pg/maintain/jobs.h"
@@ -139,8 +140,8 @@ take_step(void *arg)
 	if (v->step == STEP_FLUSH)
 		bifang_flush_for_vacuum(v->relid);
 	else if (v->step == STEP_COMPACT && upkeep_of(v->relid).compacts)
-		bifang_concurrent_move_run(bifang_table_begin_writes(v->relid, "VACUUM"), false, compact,
-								   arg);
+		bifang_concurrent_move_run(bifang_table_begin_writes(v->relid, "VACUUM"),
+								   bifang_turn_brief_ms(), compact, arg);
 	else if (v->step == STEP_EXPIRE && upkeep_of(v->relid).expires)
 		bifang_expire_as_worker(v->relid);
 	bifang_become_again(caller);

@@ -123,9 +123,13 @@ take_named(Adoption *a, BfStore *store, const char *dir, const BifangMark *ours,
 		take(a, store, dir, ours);
 		return true;
 	}
-	ereport(NOTICE, (errmsg("\"%s\" is not taken over", bifang_shown(dir)),
-					 errdetail("It belongs to table %s of database %s (system identifier/oid).",
-							   bifang_shown(m.uuid), bifang_shown(m.origin))));
+	ereport(NOTICE,
+			(errmsg("\"%s\" is not taken over", bifang_shown(dir)),
+			 errdetail("It belongs to table %s of database %s (system identifier/oid).",
+					   bifang_shown(m.uuid), bifang_shown(m.origin)),
+			 owner_lives(a, m.origin) ? errhint("bifang.move_to_warehouse() gives the table of a "
+												"copied database files of its own.")
+									  : 0));
 	return false;
 }
 
@@ -417,7 +421,7 @@ bifang_adopt(PG_FUNCTION_ARGS)
 	check_missing(&a);
 	bifang_catalog_visit_tables(note_owners, &a);
 	mirrored = bifang_mirrors_to_adopt(a.former);
-	bifang_leases_adopt(a.foreign_leases, a.force);
+	a.taken += bifang_leases_adopt(a.foreign_leases, a.force);
 	snap = RegisterSnapshot(GetLatestSnapshot());
 	ledgers = bifang_catalog_all_ledgers(snap);
 	if (!bifang_catalog_is_adopted())

@@ -21,7 +21,6 @@
 #include "utils/wait_event.h"
 
 #include "pg/dml/change/moves.h"
-#include "pg/dml/change/turn.h"
 #include "pg/server/attempt.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
@@ -38,7 +37,7 @@ static struct
 	List *moves;	/* BifangMoves *, in TopTransactionContext */
 	BfJobSetback *setback;
 	BfJobSetback of_session; /* the setback of a job that has no next one */
-	bool queues_briefly;
+	int queue_ms_max;		 /* 0: only its patience limits that */
 	bool gave_way;
 } job;
 
@@ -143,7 +142,7 @@ wait_for_lock(void *arg)
 static bool
 queue(BifangRowsLock mode, int ms)
 {
-	Queue q = {mode, job.queues_briefly ? Min(ms, bifang_turn_brief_ms()) : ms};
+	Queue q = {mode, job.queue_ms_max > 0 ? Min(ms, job.queue_ms_max) : ms};
 	ErrorData *error = bifang_attempt(wait_for_lock, &q);
 
 	if (error != NULL && error->sqlerrcode == ERRCODE_T_R_DEADLOCK_DETECTED)
@@ -215,10 +214,10 @@ bifang_concurrent_move_abort(void)
 }
 
 void
-bifang_concurrent_move_run(int64 table_id, bool is_urgent, void (*work)(void *arg), void *arg)
+bifang_concurrent_move_run(int64 table_id, int queue_ms_max, void (*work)(void *arg), void *arg)
 {
 	bifang_concurrent_move_begin(table_id, NULL);
-	job.queues_briefly = !is_urgent;
+	job.queue_ms_max = queue_ms_max;
 	PG_TRY();
 	{
 		work(arg);

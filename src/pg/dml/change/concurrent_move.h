@@ -23,10 +23,10 @@
 extern void bifang_concurrent_move_begin(int64 table_id, BfJobSetback *setback);
 /*
  * Runs `work` as such a job of a user's session, and finishes it. The transaction is READ COMMITTED
- * and commits right afterwards. Unless the job is urgent, writers queue behind it only briefly.
+ * and commits right afterwards. `queue_ms_max`, unless 0, limits how long writers queue behind it.
  */
 extern void
-bifang_concurrent_move_run(int64 table_id, bool is_urgent, void (*work)(void *arg), void *arg);
+bifang_concurrent_move_run(int64 table_id, int queue_ms_max, void (*work)(void *arg), void *arg);
 /* True if this backend is running a job that moves the table's rows. */
 extern bool bifang_concurrent_move_is_on(int64 table_id);
 /*

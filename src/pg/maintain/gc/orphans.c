@@ -171,7 +171,8 @@ remove_ledger(void *arg, const BifangGarbage *g)
 {
 	BifangGarbageRun *run = arg;
 
-	run->removed += bifang_remove_garbage_path(run, NULL, g);
+	if (!bifang_lease_is_contested(list_make1(g->path)))
+		run->removed += bifang_remove_garbage_path(run, NULL, g);
 }
 
 void
@@ -200,7 +201,8 @@ remove_offload(void *arg, const BifangGarbage *g)
 	const BfIceTable *t = files->core.t;
 
 	if (!bifang_lease_is_recent(t->location.found) &&
-		bifang_table_may_remove(t, files->row->metadata_location))
+		bifang_table_may_remove(t, files->row->metadata_location) &&
+		!bifang_lease_is_contested(list_make1(g->path)))
 		files->run->removed += bifang_remove_garbage_path(files->run, t->location.store, g);
 }
 

@@ -18,6 +18,7 @@
 #include "pg/server/error.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
+#include "pg/table/owner/lease.h"
 #include "pg/table/owner/witness.h"
 
 /* The horizon of this database's ordinary tables. That of system catalogs would also wait for the
@@ -79,7 +80,12 @@ List *
 bifang_garbage_take(List *due)
 {
 	List *taken = NIL;
+	List *paths = NIL;
 
+	bifang_foreach (const BifangGarbage, g, due)
+		paths = lappend(paths, g->path);
+	if (due == NIL || bifang_lease_is_contested(paths))
+		return NIL;
 	bifang_foreach (BifangGarbage, g, due)
 	{
 		CHECK_FOR_INTERRUPTS();

@@ -9,10 +9,14 @@
 #include "datatype/timestamp.h"
 #include "storage/itemptr.h"
 
+#include "pg/table/owner/keeping.h"
 #include "pg/table/owner/lease.h"
 #include "store/store.h"
 
 /* ---- the table bifang.lease (lease_rows.c) ---- */
+
+/* The error in the row of a contested lease. */
+#define BIFANG_LEASE_CONTESTED "another server has run from a copy of this server's disk"
 
 /* A row of bifang.lease. */
 struct BifangLease
@@ -38,6 +42,7 @@ struct BifangLease
 extern List *bifang_lease_rows(void);
 /* Did this node write the row, and in this timeline? */
 extern bool bifang_lease_is_own_row(const BifangLease *l);
+extern bool bifang_lease_is_noted_contested(const BifangLease *l);
 /* Inserts or updates the lease's row, stamped with this node and its timeline. */
 extern void bifang_lease_store(BifangLease *l);
 /* Updates the lease's row without changing its node and timeline. */
@@ -51,8 +56,6 @@ extern bool bifang_leases_lock(bool wait);
 
 /* ---- a lease's files in the warehouse (lease_files.c) ---- */
 
-#define BIFANG_NODE_BYTES 64
-
 typedef struct BifangLeaseFiles
 {
 	BfStore *store;
@@ -61,6 +64,7 @@ typedef struct BifangLeaseFiles
 	/* The members below hold the state that bifang_lease_read_state last read from the warehouse.
 	 */
 	BfLeasePoll look;
+	bool has_read_term; /* look.line and holder come from the file of look.term */
 	char holder[BIFANG_NODE_BYTES];
 	int64 run;		  /* start time of the postmaster that wrote the heartbeat */
 	int64 former_run; /* start time of the previous postmaster that wrote it */
@@ -81,10 +85,21 @@ bifang_lease_files_of_marker(const BfOwnerMarker *m, Oid serverid, const char *w
 extern bool bifang_lease_has_later_term(const BifangLeaseFiles *f);
 extern void bifang_lease_read_state(BifangLeaseFiles *f);
 extern void bifang_lease_renew(const BifangLeaseFiles *f);
+/* Asks the holder of f->look.term for heartbeats, and returns a hash of the last such question. */
+extern void bifang_lease_ask(const BifangLeaseFiles *f);
+extern uint64 bifang_lease_read_question(const BifangLeaseFiles *f);
+/* Mark the line that bifang_lease_read_state has found as contested, and test for that mark. */
+extern void bifang_lease_contest(const BifangLeaseFiles *f);
+extern bool bifang_lease_read_contest(const BifangLeaseFiles *f);
+/* Raises if a local warehouse is missing. It may be a file system that is not mounted yet. */
+extern void bifang_lease_check_warehouse(const BifangLeaseFiles *f);
 /*
  * Takes the lease by creating the file of the term after f->look.term. Returns false if another
  * server was first.
  */
 extern bool bifang_lease_create_term(BifangLeaseFiles *f, bool begins_line);
+
+/* Is the lease contested, by its row or else by its files? Files that cannot be read say no. */
+extern bool bifang_lease_is_found_contested(const BifangLease *l);
 
 #endif

@@ -146,6 +146,27 @@ bifang_lease_is_held(const char *name, const char *place)
 	return state_of(l) == BF_LEASE_HELD && (!OidIsValid(l->serverid) || is_confirmed(l));
 }
 
+static bool
+covers_any(const BifangLease *l, const List *paths)
+{
+	bifang_foreach (const char, path, paths)
+		if (covers(l, path))
+			return true;
+	return false;
+}
+
+/* The twin has this whole disk, so a contest that a row knows of counts for every path. */
+bool
+bifang_lease_is_contested(const List *paths)
+{
+	bifang_foreach (const BifangLease, l, bifang_lease_rows())
+		if (state_of(l) == BF_LEASE_HELD &&
+			(covers_any(l, paths) ? bifang_lease_is_found_contested(l)
+								  : bifang_lease_is_noted_contested(l)))
+			return true;
+	return false;
+}
+
 /* This server's knowledge ---------------------------------------------------------------------- */
 
 bool
@@ -165,6 +186,24 @@ bifang_lease_is_recent(const char *place)
 			GetCurrentTimestamp() - l->since < bifang_garbage_grace_s * USECS_PER_SEC)
 			return true;
 	return false;
+}
+
+const char *
+bifang_lease_problem(const char *place)
+{
+	bifang_foreach (const BifangLease, l, bifang_lease_rows())
+	{
+		if (!covers(l, place) || state_of(l) != BF_LEASE_HELD || !OidIsValid(l->serverid))
+			continue;
+		if (bifang_lease_is_noted_contested(l))
+			return BIFANG_LEASE_CONTESTED ", so no file is deleted; stop the copy, and call "
+										  "bifang.adopt() on the server that is to stay";
+		if (bifang_worker && l->error != NULL)
+			return "this server cannot keep the lease of its warehouse; see bifang.leases";
+		if (bifang_worker && !bifang_keeper_works())
+			return "no process keeps the lease of its warehouse; check max_worker_processes";
+	}
+	return NULL;
 }
 
 bool
@@ -268,7 +307,7 @@ note_copied_table(void *shown, const BifangLakeTable *row)
 	Shown *s = shown;
 	const char *dir = bifang_table_directory(row->metadata_location);
 
-	if (bf_location_original_length(dir) > 0 && covers(s->lease, dir))
+	if (covers(s->lease, dir) && bifang_table_reads_original(row))
 		s->rank = rank_of(BF_LEASE_COPY);
 	return s->rank == 0;
 }

@@ -14,6 +14,8 @@
 #include "log/ledger/owner_marker.h"
 #include "lake/policy/lease.h"
 
+struct BifangLakeTable;
+
 /* ---- ownership tests (lease.c) ---- */
 
 /*
@@ -33,6 +35,12 @@ extern bool bifang_lease_is_held(const char *name, const char *place);
  */
 extern void bifang_leases_remember(MemoryContext cxt);
 
+/*
+ * True if two servers have claimed a lease as the same node, so that none of the paths (char *) may
+ * be deleted. The warehouses of the paths are asked.
+ */
+extern bool bifang_lease_is_contested(const List *paths);
+
 /* The functions below make no request. A `place` of NULL stands for all warehouses. */
 
 /*
@@ -46,6 +54,8 @@ extern bool bifang_lease_has_state(const char *place, BfLeaseState state);
  * bifang.garbage_grace.
  */
 extern bool bifang_lease_is_recent(const char *place);
+/* Says why a lease of the warehouse, which this server holds, is in danger. NULL: none is. */
+extern const char *bifang_lease_problem(const char *place);
 /* Does the catalog have a lease of that warehouse, or of that name, in any state? */
 extern bool bifang_lease_exists(const char *place);
 extern bool bifang_lease_is_known(const char *name);
@@ -58,7 +68,7 @@ extern List *bifang_leases_begin_missing(void);
 /* Returns a directory name that is unique to the owner in an ownership marker. */
 extern char *bifang_lease_id(const BfOwnerMarker *m);
 
-/* ---- the time after a promotion (../claim.c) ---- */
+/* ---- promoted servers and copies (../claim.c) ---- */
 
 /* True if the worker is about to decide which server owns the warehouse at `place`. */
 extern bool bifang_lease_is_undecided(const char *place);
@@ -68,6 +78,9 @@ extern bool bifang_lease_is_undecided(const char *place);
  */
 extern void bifang_lease_await_decision(const char *place, const char *what);
 
+/* True if the table writes into a copy's directory, and may need files from outside of it. */
+extern bool bifang_table_reads_original(const struct BifangLakeTable *row);
+
 /* ---- changes of the holder (succession.c) ---- */
 
 /* Returns the time between two checks of a lease by the worker. */
@@ -75,13 +88,8 @@ extern int64 bifang_lease_interval_us(void);
 
 typedef struct BifangLease BifangLease;
 
-/* Returns the leases that the worker must check periodically, palloc'd. */
+/* Returns the leases that the keeper must look at (keeping.h), palloc'd. */
 extern List *bifang_leases_to_keep(void);
-/*
- * Checks a lease in its warehouse, and renews it, waits for it, takes it or gives it up. A failure
- * is recorded.
- */
-extern void bifang_lease_keep(const BifangLease *lease);
 
 /*
  * Adds the lease in a table's ownership marker to `foreign`, the other owners' leases that must
@@ -91,9 +99,10 @@ extern List *bifang_lease_add_foreign(List *foreign, const BfOwnerMarker *m, Oid
 									  const char *warehouse);
 /*
  * Waits until the leases in `foreign` and the database's own have expired, and takes the database's
- * own. Raises if a lease is renewed. With `force` it does not wait.
+ * own. Raises if a lease is renewed. With `force` it does not wait. Returns the number of contests
+ * that it has ended.
  */
-extern void bifang_leases_adopt(const List *foreign, bool force);
+extern int bifang_leases_adopt(const List *foreign, bool force);
 
 /* ---- this node (node.c) ---- */
 

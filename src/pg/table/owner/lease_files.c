@@ -1,19 +1,22 @@
 /*
- * pg/table/owner/lease_files.c: a lease's terms and beats in the warehouse; see internal.h.
+ * pg/table/owner/lease_files.c: a lease's terms, questions and beats in the warehouse; see
+ * internal.h.
  */
 #include "pg/table/owner/internal.h"
 
+#include "common/hashfn.h"
 #include "utils/timestamp.h"
 
 #include "iceberg/spec/location.h"
 #include "io/source.h"
 #include "pg/catalog/identity.h"
 #include "pg/catalog/store/access.h"
+#include "pg/server/attempt.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "store/access_check.h"
 
-#define LEASES_DIR "_leases"
 #define FILE_BYTES_MAX 1024
 
 char *
@@ -31,7 +34,7 @@ bifang_lease_files_of_marker(const BfOwnerMarker *m, Oid serverid, const char *w
 
 	f.store = bf_is_uri(warehouse) ? bifang_store_of_warehouse(serverid) : NULL;
 	f.warehouse = warehouse;
-	f.dir = psprintf("%s/" LEASES_DIR "/%s", warehouse, bifang_lease_id(m));
+	f.dir = psprintf("%s/" BF_LEASES_DIR "/%s", warehouse, bifang_lease_id(m));
 	strlcpy(f.holder, m->identity, sizeof f.holder);
 	return f;
 }
@@ -101,6 +104,7 @@ read_term(BifangLeaseFiles *f, int64 term)
 	strlcpy(f->holder, text, Min(n + 1, sizeof f->holder));
 	f->look.line = strtoi64(text + n, NULL, 10);
 	f->look.term = term;
+	f->has_read_term = true;
 	return true;
 }
 
@@ -109,7 +113,7 @@ bifang_lease_read_state(BifangLeaseFiles *f)
 {
 	char *beat;
 
-	if (f->look.term > 0)
+	if (f->look.term > 0 && !f->has_read_term)
 		(void) read_term(f, f->look.term);
 	while (read_term(f, f->look.term + 1))
 		;
@@ -123,16 +127,80 @@ bifang_lease_read_state(BifangLeaseFiles *f)
 	f->look.has_twin = f->former_run == PgStartTime;
 }
 
-/* A local warehouse that is missing may be a file system that is not mounted yet. */
-static bool
-put(const BifangLeaseFiles *f, const char *path, const char *text, BfStoreCreate how)
+void
+bifang_lease_check_warehouse(const BifangLeaseFiles *f)
 {
 	const char *warehouse = f->warehouse;
 
 	if (!bf_is_uri(warehouse) && bifang_store_stat(NULL, warehouse).file.kind == BF_PATH_MISSING)
 		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_FILE),
 						errmsg("warehouse \"%s\" does not exist", bifang_shown(warehouse))));
+}
+
+static bool
+put(const BifangLeaseFiles *f, const char *path, const char *text, BfStoreCreate how)
+{
+	bifang_lease_check_warehouse(f);
 	return bifang_store_put(f->store, path, text, how);
+}
+
+/* The text only has to differ from that of all earlier questions. */
+void
+bifang_lease_ask(const BifangLeaseFiles *f)
+{
+	(void) put(f, path_of(f, "ask", f->look.term),
+			   psprintf("%s " INT64_FORMAT "\n", bifang_mark_identity(), GetCurrentTimestamp()),
+			   BF_STORE_REPLACE);
+}
+
+uint64
+bifang_lease_read_question(const BifangLeaseFiles *f)
+{
+	const char *text = read_file(f, "ask", f->look.term);
+
+	return text == NULL ? 0
+						: hash_bytes_extended((const unsigned char *) text, (int) strlen(text), 0);
+}
+
+/* The question makes the holder look for the mark. */
+void
+bifang_lease_contest(const BifangLeaseFiles *f)
+{
+	if (put(f, path_of(f, "contest", f->look.line), psprintf("%s\n", bifang_mark_identity()),
+			BF_STORE_IF_ABSENT))
+		bifang_lease_ask(f);
+}
+
+bool
+bifang_lease_read_contest(const BifangLeaseFiles *f)
+{
+	return read_file(f, "contest", f->look.line) != NULL;
+}
+
+typedef struct Contest
+{
+	const BifangLease *lease;
+	bool is_found;
+} Contest;
+
+static void
+find_contest(void *arg)
+{
+	Contest *c = arg;
+	BifangLeaseFiles f = bifang_lease_files(c->lease);
+
+	bifang_lease_read_state(&f);
+	c->is_found = f.look.has_twin || bifang_lease_read_contest(&f);
+}
+
+bool
+bifang_lease_is_found_contested(const BifangLease *l)
+{
+	Contest c = {l, bifang_lease_is_noted_contested(l)};
+
+	if (!c.is_found && OidIsValid(l->serverid))
+		(void) bifang_attempt(find_contest, &c);
+	return c.is_found;
 }
 
 void

@@ -101,6 +101,12 @@ bifang_lease_is_own_row(const BifangLease *l)
 		   l->timeline == GetWALInsertionTimeLine();
 }
 
+bool
+bifang_lease_is_noted_contested(const BifangLease *l)
+{
+	return l->error != NULL && strcmp(l->error, BIFANG_LEASE_CONTESTED) == 0;
+}
+
 void
 bifang_lease_update(const BifangLease *l)
 {

@@ -1,5 +1,6 @@
 /*
- * pg/table/owner/succession.c: renews a lease, and passes it to a successor; see lease.h.
+ * pg/table/owner/succession.c: passes a lease to a successor, and records what the keeper has
+ * found; see lease.h and keeping.h.
  */
 #include "pg/table/owner/internal.h"
 
@@ -10,12 +11,16 @@
 
 #include "base/names.h"
 #include "lake/maintain/directories.h"
+#include "options/store_config.h"
 #include "pg/catalog/identity.h"
+#include "pg/catalog/rows/release.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/work/queue.h"
 #include "pg/server/attempt.h"
 #include "pg/server/changed.h"
 #include "pg/server/encoding.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
@@ -75,7 +80,7 @@ hold(BifangLease *l, int64 term)
 						 bifang_shown(l->warehouse))));
 }
 
-/* The worker's looks --------------------------------------------------------------------------- */
+/* The keeper's visits -------------------------------------------------------------------------- */
 
 List *
 bifang_leases_to_keep(void)
@@ -88,16 +93,6 @@ bifang_leases_to_keep(void)
 	return kept;
 }
 
-/* Locks the leases, and returns whether the row is still as it was read. A look never waits. */
-static bool
-may_change(const BifangLease *l)
-{
-	bifang_foreach (BifangLease, now, bifang_leases_lock(false) ? bifang_lease_rows() : NIL)
-		if (ItemPointerEquals(&now->row, unconstify(ItemPointerData *, &l->row)))
-			return true;
-	return false;
-}
-
 static BfLeaseOrigin
 origin_of(const BifangLease *l)
 {
@@ -106,42 +101,93 @@ origin_of(const BifangLease *l)
 	return bifang_has_streamed((uint32) l->timeline) ? BF_LEASE_STREAMED : BF_LEASE_RESTORED;
 }
 
-static void
-record(BifangLease *l, const BfLeaseRecord *before)
+static BifangLeaseVersion
+version_of(const BifangLease *l, const char *dir)
 {
-	if (l->known.state != before->state)
-	{
-		l->since = GetCurrentTimestamp();
-		bifang_changed_note(BIFANG_CHANGED_LIST);
-	}
-	/* A server that can read a lease may still be unable to take it. */
-	if (l->known.state != BF_LEASE_WAITING)
-		l->error = NULL;
+	BifangLeaseVersion v = {.origin = origin_of(l), .state = l->known.state, .term = l->known.term};
+
+	strlcpy(v.id, bifang_store_principal(dir, strlen(dir)), sizeof v.id);
+	return v;
+}
+
+static BifangLeaseTrouble
+trouble_of(const BifangLease *l)
+{
+	if (l->error == NULL)
+		return BIFANG_LEASE_FINE;
+	return bifang_lease_is_noted_contested(l) ? BIFANG_LEASE_IS_CONTESTED : BIFANG_LEASE_FAILS;
+}
+
+/* A server of release 0.6 asks no questions, and can open the database until its update. */
+BfView
+bifang_lease_hand_over(const BifangLease *l)
+{
+	const BifangLeaseFiles files = bifang_lease_files(l);
+	BifangHandedLease head = {.version = version_of(l, files.dir),
+							  .known = l->known,
+							  .trouble = trouble_of(l),
+							  .beats_unasked = !bifang_release_is_current(),
+							  .has_store = files.store != NULL};
+	BfBuffer bytes;
+
+	strlcpy(head.holder, l->holder, sizeof head.holder);
+	bf_buffer_init(&bytes, bifang_host(), MaxAllocSize);
+	BIFANG_CALL(bf_buffer_append, &bytes, &head, sizeof head);
+	BIFANG_CALL(bf_buffer_append, &bytes, files.warehouse, strlen(files.warehouse) + 1);
+	BIFANG_CALL(bf_buffer_append, &bytes, files.dir, strlen(files.dir) + 1);
+	if (files.store != NULL)
+		BIFANG_CALL(bf_store_config_pack, &files.store->config, &bytes);
+	return (BfView){bytes.data, bytes.len};
+}
+
+static void
+record_error(BifangLease *l, const char *error)
+{
+	if (error == NULL ? l->error == NULL : l->error != NULL && strcmp(l->error, error) == 0)
+		return;
+	l->error = error;
+	bifang_lease_update(l);
+	if (bifang_lease_is_noted_contested(l))
+		ereport(
+			WARNING,
+			(errmsg("two servers claim the lease of warehouse \"%s\"", bifang_shown(l->warehouse)),
+			 errdetail("One runs from a copy of the other's disk. No file is deleted."),
+			 errhint("Stop the copy, and call bifang.adopt() on the other server.")));
+	else if (error != NULL)
+		ereport(LOG, (errmsg("could not keep the lease of warehouse \"%s\": %s",
+							 bifang_shown(l->warehouse), error)));
+}
+
+static void
+record_state(BifangLease *l, const BfLeaseRecord *known)
+{
+	l->known = *known;
+	l->since = GetCurrentTimestamp();
+	l->error = NULL;
 	bifang_lease_store(l);
+	bifang_changed_note(BIFANG_CHANGED_LIST);
 	if (bf_lease_is_given_up(&l->known))
 		ereport(WARNING, (errmsg("another server holds the lease of warehouse \"%s\"",
 								 bifang_shown(l->warehouse)),
 						  errhint("If this server is to replace that one, call bifang.adopt().")));
 }
 
-static void
-look_and_act(void *arg)
+typedef struct Taking
 {
-	const BifangLease *before = arg;
-	BifangLease l = *before;
-	BifangLeaseFiles files = bifang_lease_files(&l);
-	BfLeaseAction action;
+	BifangLease lease;
+	const BifangLeaseVerdict *verdict;
+} Taking;
 
-	bifang_lease_read_state(&files);
-	action = bf_lease_step(&l.known, origin_of(&l), &files.look);
-	if (action == BF_LEASE_RENEW)
-		bifang_lease_renew(&files);
-	if ((action == BF_LEASE_RENEW && l.error == NULL) || !may_change(&l))
-		return;
-	if (action != BF_LEASE_TAKE)
-		record(&l, &before->known);
-	else if (bifang_lease_create_term(&files, false))
-		hold(&l, files.look.term);
+static void
+take(void *arg)
+{
+	Taking *t = arg;
+	BifangLeaseFiles files = bifang_lease_files(&t->lease);
+
+	files.look.term = t->verdict->known.term;
+	files.look.line = t->verdict->line;
+	if (bifang_lease_create_term(&files, false))
+		hold(&t->lease, files.look.term);
 }
 
 typedef struct Use
@@ -171,30 +217,64 @@ retire(const BifangLease *l)
 		use.has_namesake |=
 			strcmp(other->name, l->name) == 0 && strcmp(other->warehouse, l->warehouse) != 0;
 	bifang_catalog_visit_tables(note_use, &use);
-	if (use.is_used || !may_change(l))
+	if (use.is_used)
 		return false;
 	bifang_lease_delete(l);
 	return true;
 }
 
-/* An outage silences the owner too, so the looks are counted anew after it. */
-void
-bifang_lease_keep(const BifangLease *lease)
+static void
+apply(BifangLease *l, const BifangLeaseVerdict *v)
 {
-	BifangLease l = *lease;
-	const ErrorData *error = bifang_attempt(look_and_act, &l);
+	const char state = bifang_lease_is_own_row(l) ? l->known.state : BF_LEASE_WAITING;
 
-	if (((error != NULL && error->sqlerrcode == ERRCODE_UNDEFINED_FILE) ||
-		 !OidIsValid(bifang_server_of_warehouse(l.warehouse))) &&
-		retire(&l))
+	if (v->takes)
+	{
+		const ErrorData *error = bifang_attempt(take, &(Taking){*l, v});
+
+		if (error != NULL)
+			record_error(l, error->message);
+	}
+	else if (v->known.state != state)
+		record_state(l, &v->known);
+	else if (v->trouble != trouble_of(l) || v->error[0] != '\0')
+		record_error(l, v->trouble == BIFANG_LEASE_FINE ? NULL : bifang_shown(v->error));
+}
+
+/* A row that another node or timeline wrote keeps their names, which tell how it came here. */
+static void
+begin_waiting(BifangLease *l)
+{
+	l->known.state = BF_LEASE_WAITING;
+	l->since = GetCurrentTimestamp();
+	l->error = NULL;
+	bifang_lease_update(l);
+}
+
+void
+bifang_leases_settle(const BifangLeaseVerdict *verdicts, int n)
+{
+	if (bifang_leases_to_keep() == NIL || !bifang_leases_lock(false))
 		return;
-	if (error == NULL || (l.error != NULL && l.known.silent_looks < 0) || !may_change(&l))
-		return;
-	l.error = error->message;
-	l.known.silent_looks = -1;
-	bifang_lease_update(&l);
-	ereport(LOG, (errmsg("could not keep the lease of warehouse \"%s\": %s",
-						 bifang_shown(l.warehouse), l.error)));
+	bifang_foreach (BifangLease, l, bifang_leases_to_keep())
+	{
+		const BifangLeaseVersion version = version_of(l, bifang_lease_files(l).dir);
+		const BifangLeaseVerdict *v = NULL;
+
+		for (int i = 0; i < n; i++)
+			if (bifang_lease_same_version(&verdicts[i].version, &version))
+				v = &verdicts[i];
+		if (((v != NULL && v->lacks_warehouse) ||
+			 !OidIsValid(bifang_server_of_warehouse(l->warehouse))) &&
+			retire(l))
+			ereport(DEBUG1, (errmsg("no table needs the lease of warehouse \"%s\"",
+									bifang_shown(l->warehouse))));
+		else if (v != NULL)
+			apply(l, v);
+		else if (version.origin != BF_LEASE_OWN && version.state == BF_LEASE_HELD)
+			begin_waiting(l);
+		CommandCounterIncrement();
+	}
 }
 
 /* Adoption ------------------------------------------------------------------------------------- */
@@ -241,6 +321,28 @@ wait_one_interval(void)
 	}
 }
 
+static void
+ask(void *files)
+{
+	bifang_lease_ask(files);
+}
+
+/* An owner that is not asked stays silent, although it lives. */
+static void
+ask_owner(BifangLeaseFiles *f)
+{
+	const ErrorData *error = bifang_attempt(ask, f);
+
+	/* Nobody keeps a lease in a warehouse that is gone. */
+	if (error != NULL && error->sqlerrcode != ERRCODE_UNDEFINED_FILE)
+		ereport(ERROR, (errcode(error->sqlerrcode),
+						errmsg("cannot ask whether the owner of warehouse \"%s\" is still running",
+							   bifang_shown(f->warehouse)),
+						errdetail("%s", error->message),
+						errhint("If that server is gone for good, call "
+								"bifang.adopt(force => true).")));
+}
+
 /* This server's own worker may inherit a lease meanwhile, and then renews it. */
 static void
 await_lapse(const List *watched)
@@ -249,6 +351,8 @@ await_lapse(const List *watched)
 		return;
 	ereport(NOTICE, (errmsg("waiting %d seconds for the former owner's lease to lapse",
 							bifang_lease_timeout_s)));
+	bifang_foreach (BifangLeaseFiles, f, watched)
+		ask_owner(f);
 	for (int i = 0; i < BF_LEASE_SILENT_LOOKS; i++)
 	{
 		wait_one_interval();
@@ -264,14 +368,15 @@ await_lapse(const List *watched)
 	}
 }
 
-/* The leases of this database that the server does not hold. */
+/* The leases of this database that the server does not hold, or that are contested. */
 static List *
 missing_leases(void)
 {
 	List *missing = NIL;
 
 	bifang_foreach (BifangLease, l, bifang_lease_rows())
-		if (OidIsValid(l->serverid) && !bifang_lease_is_held(l->name, l->warehouse))
+		if (OidIsValid(l->serverid) &&
+			(!bifang_lease_is_held(l->name, l->warehouse) || bifang_lease_is_found_contested(l)))
 			missing = lappend(missing, l);
 	return missing;
 }
@@ -321,6 +426,7 @@ adopt(BifangLease *l, bool force)
 	{
 		l->known.state = BF_LEASE_COPY;
 		bifang_lease_store(l);
+		bifang_changed_note(BIFANG_CHANGED_LEASES);
 	}
 }
 
@@ -345,14 +451,19 @@ leases_to_watch(const List *foreign, const List *missing)
 	return watched;
 }
 
-void
+int
 bifang_leases_adopt(const List *foreign, bool force)
 {
 	const List *missing = missing_leases();
+	int n_contests = 0;
 
 	if (!force)
 		await_lapse(leases_to_watch(foreign, missing));
 	if (missing != NIL && bifang_leases_lock(true))
 		bifang_foreach (BifangLease, l, missing_leases())
+		{
+			n_contests += bifang_lease_is_held(l->name, l->warehouse);
 			adopt(l, force);
+		}
+	return n_contests;
 }

@@ -138,19 +138,55 @@ sql($owner, 'SET bifang.garbage_grace = 0;' . 'SELECT bifang.remove_garbage();' 
 is_whole($owner, 'the table is whole');
 
 # With a hard link to PG_VERSION, a copy is the same node, as is a snapshot of the disk.
-for my $twin (map { copy_of($owner, $_, stopped => 1, timeout => 16) } qw(recovered_twin twin))
+sub make_twin
 {
-	my $data = $twin->data_dir;
+	my $data = shift->data_dir;
 
 	unlink "$data/PG_VERSION";
 	link $owner->data_dir . '/PG_VERSION', "$data/PG_VERSION" or die "link: $!\n";
+	return;
+}
+
+sub is_contested { return shift->poll_query_until('postgres', q{SELECT alert = 'stopped' AND problem LIKE '%copy of this server''s disk%' FROM bifang.lag WHERE table_name = 't'}) }
+sub beats { return join '', map { slurp_file($_) } glob "$lease/beat-*" }
+
+for my $name (qw(recovered_twin twin))
+{
+	my $twin = copy_of($owner, $name, stopped => 1, timeout => 16);
+
+	make_twin($twin);
 	$twin->append_conf('postgresql.conf', q{restore_command = 'false'});
 	$twin->set_recovery_mode if $twin->name ne 'twin';
 	$twin->start;
 	ok($twin->poll_query_until('postgres', q{SELECT bool_and(state = 'copy') FROM bifang.leases}), $twin->name . ': the clone of a whole disk gives way');
 	$twin->stop;
 	is(sql($owner, 'SELECT DISTINCT state FROM bifang.leases'), 'held', '... to its original');
+	ok(is_contested($owner), '... which has an alert');
+	is(sql($owner, 'SELECT bifang.adopt() > 0') . problem($owner), 't', '... until it adopts');
 }
+
+# Nobody can tell the clone of a stopped server's disk from a restart.
+$owner->stop;
+$owner->backup_fs_cold('cold');
+my $early = PostgreSQL::Test::Cluster->new('early_twin');
+$early->init_from_backup($owner, 'cold');
+make_twin($early);
+my $beats = beats();
+$early->start;
+sleep 0.05 while beats() eq $beats;
+$owner->start;
+ok(comes_to($owner, 'copy'), 'a clone of the disk that starts first keeps the lease');
+ok(is_contested($early), '... but has an alert');
+sql($early, 'SET bifang.garbage_grace = 0; DROP TABLE t;' . 'SELECT bifang.remove_garbage();' x 3);
+sql($early, 'UPDATE bifang.lease SET error = NULL; SET bifang.garbage_grace = 0;' . 'SELECT bifang.remove_garbage();' x 3);
+$early->stop;
+$owner->restart;
+is_whole($owner, q{... and deletes none of the original's files});
+sql($owner, 'SELECT bifang.adopt()');
+write_rows($owner, 45);
+is(is_flushed_in_copy($owner) . problem($owner), 'f', 'the original ends the contest with bifang.adopt()');
+sql($owner, q{SELECT bifang.optimize('t'); SELECT bifang.expire('t', '0s')});
+like(sql($owner, 'SET bifang.garbage_grace = 0;' . 'SELECT bifang.remove_garbage() > 0;' x 3), qr/t/x, '... and deletes files again');
 
 my $restored = copy_of($owner, 'restored');
 $owner->stop;

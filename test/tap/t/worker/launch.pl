@@ -21,7 +21,7 @@ my %quick = (
 	'bifang.garbage_grace' => '2s');
 my $node = new_lake('worker', %quick);
 my $same = '0 lost, 0 invented; 0 lost, 0 invented';
-my $workers = q{SELECT string_agg(backend_type || coalesce(' ' || datname, ''), ', ' ORDER BY backend_type) FROM pg_stat_activity WHERE backend_type LIKE 'bifang%'};
+my $workers = q{SELECT string_agg(backend_type || coalesce(' ' || datname, ''), ', ' ORDER BY backend_type) FROM pg_stat_activity WHERE backend_type !~ 'lease' AND backend_type LIKE 'bifang%'};
 my $in_lake = q{SELECT bool_and(l.state = 'offloaded') AND NOT EXISTS (SELECT FROM bifang.manifest('t') WHERE form = 'live')
 	AND NOT EXISTS (SELECT FROM bifang.files('t') WHERE format <> 'parquet') AND NOT EXISTS (SELECT FROM bifang.garbage WHERE is_dir) FROM bifang.ledgers l};
 
@@ -177,7 +177,7 @@ becomes("SELECT count(*) = 1 FROM pg_stat_activity WHERE backend_type = 'bifang 
 
 $node->append_conf('postgresql.conf', "bifang.worker = off\n");
 $node->reload;
-becomes("SELECT count(*) = 1 FROM pg_stat_activity WHERE backend_type LIKE 'bifang%'", 'switched off');
+becomes("SELECT count(*) = 1 FROM pg_stat_activity WHERE backend_type LIKE 'bifang%' AND backend_type !~ 'keeper'", 'switched off');
 sql(both(9, 3));
 $node->append_conf('postgresql.conf', "bifang.worker = on\n");
 $node->reload;

@@ -6,8 +6,8 @@ use Test::More;
 use Lake;
 use StorePeer qw(start_store store_script store_requests);
 
-# One slot is the launcher's.
-my $node = new_lake('pool', fsync => 'off', 'bifang.worker' => 'on', max_worker_processes => 2,
+# Three slots are those of the launcher, the lease keeper and its visitor.
+my $node = new_lake('pool', fsync => 'off', 'bifang.worker' => 'on', max_worker_processes => 4,
 	max_logical_replication_workers => 0, 'bifang.worker_naptime' => 1, 'bifang.worker_freshness' => 1, 'bifang.worker_launch_interval' => '1h');
 my $url = start_store();
 my $workers = q{pg_stat_activity WHERE backend_type = 'bifang worker'};

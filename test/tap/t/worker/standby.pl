@@ -34,7 +34,7 @@ $primary->safe_psql('postgres', 'INSERT INTO t VALUES (3)');
 $primary->wait_for_catchup($standby);
 is($standby->safe_psql('postgres', $n_workers), '0', 'no workers on a standby');
 $standby->promote;
-$standby->poll_query_until('postgres', "SELECT count(*) >= 2 FROM pg_stat_activity WHERE backend_type LIKE 'bifang%'") or die;
+$standby->poll_query_until('postgres', "SELECT count(*) >= 1 FROM pg_stat_activity WHERE backend_type = 'bifang worker'") or die;
 pass('it has some once it is promoted');
 $standby->poll_query_until('postgres', "SELECT count(*) >= 1 FROM bifang.jobs WHERE table_name = 'u' AND kind = 'offload' AND error IS NULL") or die;
 pass('what was copied with it is looked after');
