@@ -7,6 +7,7 @@
 #include "pg/ingest/feed/feed.h"
 #include "pg/ingest/mirrors.h"
 #include "pg/maintain/backlog.h"
+#include "pg/maintain/lake.h"
 #include "pg/outside/outside.h"
 #include "pg/worker/internal.h"
 
@@ -22,8 +23,10 @@
 #include "pg/catalog/tables/sizes.h"
 #include "pg/catalog/work/intents.h"
 #include "pg/maintain/lag.h"
+#include "pg/server/attempt.h"
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
+#include "pg/table/owner/owner.h"
 #include "pg/table/table.h"
 
 #define WHOLE_LOOK_US USECS_PER_DAY
@@ -149,6 +152,28 @@ record_missing_size(const BifangLakeTable *row)
 }
 
 static void
+claim(void *relid)
+{
+	(void) bifang_table_begin_work(*(const Oid *) relid, "maintenance");
+}
+
+/* A table that was empty in the database's template needs only the template's metadata file. It
+ * gets its own before the template can delete that. A failure is left to the first flush. */
+static void
+leave_template(const BifangOptions *o, const BifangLakeTable *row)
+{
+	const BfIceTable *t =
+		bifang_lake_table(CurrentMemoryContext, bifang_store_of_row(row), row->metadata_location);
+	const char *origin = bf_ice_property(t->metadata, BIFANG_ORIGIN_PROPERTY);
+
+	if (t->metadata->snapshots.n == 0 && t->location.original == NULL && origin != NULL &&
+		!bifang_options_outside(o) && bifang_owner_lives(origin) &&
+		ConditionalLockRelationOid(o->relid, BIFANG_WORK_LOCK) &&
+		bifang_try_lock_table(row->id, BIFANG_TABLE_MAINTAIN))
+		(void) bifang_attempt(claim, &(Oid){o->relid});
+}
+
+static void
 look_at_all(const BifangOptions *o, const BifangLakeTable *row, BfSurvey *seen, int64 now)
 {
 	bifang_limits_of(o, &seen->limits);
@@ -158,6 +183,7 @@ look_at_all(const BifangOptions *o, const BifangLakeTable *row, BfSurvey *seen, 
 	add_mirror(o, seen);
 	seen->backlog.verify_at = bifang_mirror_check_due(o, row);
 	record_missing_size(row);
+	leave_template(o, row);
 	seen->whole_at = Min(seen->backlog.look_at, now + WHOLE_LOOK_US);
 }
 

@@ -44,6 +44,7 @@
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
+#include "pg/table/owner/witness.h"
 #include "pg/table/unpublished.h"
 
 PG_FUNCTION_INFO_V1(bifang_move_to_warehouse);
@@ -205,10 +206,16 @@ move_local_copy(BfArena *a, const BifangTable *t)
 
 /* ---- the function ---- */
 
+/* A copy of a database reads the original's files, wherever they are. */
 static bool
 is_in_warehouse(const BifangTable *t)
 {
-	return bf_path_is_within(t->options.warehouse, t->ice->location.found);
+	const BfLocation *at = &t->ice->location;
+
+	return bf_path_is_within(t->options.warehouse, at->found) &&
+		   (bifang_options_outside(&t->options) ||
+			(at->original == NULL && !bifang_is_guest(at->store, &t->row) &&
+			 bifang_table_owner(t->ice) != BIFANG_OWNER_COPY));
 }
 
 /* Returns false if the table stays. A mirror's unfinished copy does, since it must not be flushed.
