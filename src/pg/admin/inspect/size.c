@@ -7,6 +7,7 @@
  */
 #include "pg/catalog/show.h"
 
+#include "access/xlog.h"
 #include "catalog/pg_class.h"
 #include "foreign/foreign.h"
 #include "iceberg/table/private.h"
@@ -17,6 +18,7 @@
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
+#include "utils/timestamp.h"
 
 #include "pg/catalog/cache.h"
 #include "pg/catalog/catalog.h"
@@ -24,7 +26,9 @@
 #include "pg/catalog/store/access.h"
 #include "pg/maintain/gc/places.h"
 #include "pg/scan/read/worklist.h"
+#include "pg/server/changed.h"
 #include "pg/server/lists.h"
+#include "pg/server/stashes.h"
 #include "lake/write/file_names.h"
 
 PG_FUNCTION_INFO_V1(bifang_table_size);
@@ -125,14 +129,39 @@ bytes_in(BifangListing *listing, const char *dir)
 }
 
 static int64
-metadata_bytes(const BifangLakeTable *row)
+list_metadata(const BifangLakeTable *row, BfStore *store)
 {
-	BfStore *store = bifang_store_of_row(row);
 	const BfIceTable *t = bifang_lake_table(CurrentMemoryContext, store, row->metadata_location);
 	BifangListing *listing = bifang_listing(store);
 
 	return bytes_in(listing, bifang_parent_of(row->metadata_location)) +
 		   bytes_in(listing, psprintf("%s/" BF_ICE_PRIVATE_DIR, t->location.found));
+}
+
+/* A store is listed again after a commit or a removal of garbage, whichever session asks. */
+static int64
+metadata_bytes(const BifangLakeTable *row)
+{
+	BfStore *store = bifang_store_of_row(row);
+	BfStash *stash = store != NULL && bf_is_uri(row->metadata_location)
+						 ? bifang_stash(BIFANG_STASH_AGGREGATES)
+						 : NULL;
+	BfStashKey key = {0};
+	const char *name;
+	int64 bytes;
+
+	if (stash == NULL)
+		return list_metadata(row, store);
+	name = psprintf("metadata %s %s", store->config.principal, row->metadata_location);
+	key.of = (BfView){(const uint8 *) name, strlen(name)};
+	key.part[0] = bifang_changed_count(MyDatabaseId, BIFANG_CHANGED_GARBAGE(row->id));
+	/* A standby does not learn of the primary's removals. */
+	key.part[1] = RecoveryInProgress() ? GetCurrentTimestamp() / USECS_PER_HOUR : 0;
+	if (bf_stash_get(stash, &key, 0, &bytes, sizeof bytes) == sizeof bytes)
+		return bytes;
+	bytes = list_metadata(row, store);
+	bf_stash_put(stash, &key, &(BfView){(const uint8 *) &bytes, sizeof bytes}, 1);
+	return bytes;
 }
 
 static const struct

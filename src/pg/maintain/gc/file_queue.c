@@ -31,6 +31,7 @@
 #include "iceberg/table/private.h"
 #include "lake/maintain/times.h"
 #include "pg/catalog/tables/archive.h"
+#include "pg/server/changed.h"
 #include "pg/server/error.h"
 #include "pg/maintain/gc/outside_files.h"
 #include "pg/server/lists.h"
@@ -294,6 +295,8 @@ remove_due(Step *s)
 			note_wait(s, g->queued_at);
 	}
 	bifang_store_remove(s->files->core.t->location.store, objects);
+	if (objects != NIL)
+		bifang_changed_notify(BIFANG_CHANGED_GARBAGE(s->files->row->id));
 }
 
 static void
