@@ -102,6 +102,10 @@ bench-day: stage ## What a table consists of during a simulated day with an inse
 bench-week: stage ## Metadata, files and cost of a simulated week with an insert each second
 	@test/tap.sh test/bench/week.pl
 
+.PHONY: bench-embedded
+bench-embedded: stage ## Loads and queries in the embedded warehouse and in a directory (ROWS=5000000)
+	@test/tap.sh test/bench/embedded.pl
+
 .PHONY: bench-flushes
 bench-flushes: stage ## Bytes of metadata for each flush, with one flush a second (FLUSHES=3600)
 	@test/tap.sh test/bench/flushes.pl

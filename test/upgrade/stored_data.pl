@@ -169,6 +169,19 @@ sub check_options
 	return;
 }
 
+# Without the directory in which earlier releases kept embedded tables, and without the cache.
+sub differing_without_files
+{
+	my ($database) = @_;
+	my $old = $node->data_dir . '/bifang/lake';
+
+	system_or_bail('rm', '-rf', glob $node->data_dir . '/base/*/pgsql_tmp.bifang');
+	rename $old, "$old.away" or die "$old: $!\n";
+	my $differing = differing($database);
+	rename "$old.away", $old or die "$old: $!\n";
+	return $differing;
+}
+
 sub check_dump
 {
 	my ($version, $dump, $database, @how) = @_;
@@ -233,6 +246,7 @@ for my $version (versions())
 	check_options($version, 'postgres');
 	is(sql('SELECT count(*) FROM prepared'), 2, "$version: the prepared rows are there");
 	is(differing(), q{}, "$version: all rows of all tiers");
+	is(differing_without_files(), q{}, "$version: the update has stored the embedded tables' files");
 	is(sql(q{SELECT * FROM bifang.check() WHERE what NOT LIKE 'encoding:%'}), q{}, "$version: check agrees");
 	is(sql(q{SELECT count(*) FROM bifang.check() WHERE what LIKE 'encoding:%'}), $version eq '0.2' ? 4 : 0, "$version: and names the files that Spark refuses");
 
@@ -240,6 +254,8 @@ for my $version (versions())
 	check_dump($version, "$dir/dump", 'reversed', '-L', reversed_list("$dir/dump"));
 	check_dump($version, "$dir/dump", 'parallel', '-j', '4');
 	check_dump($version, "$dir/rows", 'with_rows', '-j', '2');
+	sql('SELECT bifang.remove_garbage()', 'in_order');
+	is(differing_without_files('in_order'), q{}, "$version: a restored dump without rows stores them too");
 
 	check_third() if $version ge '0.3';
 	insert(8000);
@@ -252,6 +268,7 @@ for my $version (versions())
 	sql(q{SET bifang.garbage_grace = 0; SELECT bifang.drop_table('outside', 'public', 'empty', true)});
 	sql('SET bifang.garbage_grace = 0; SELECT bifang.remove_garbage()') for 1 .. 2;
 	is(join(q{ }, glob("$dir/live/*"), glob "$dir/lake/public/empt*"), q{}, "$version: its directories are removed");
+	is(join(q{ }, glob $node->data_dir . '/bifang/lake/*'), q{}, "$version: and so are the embedded tables' old files");
 	$node->stop;
 }
 done_testing();
