@@ -9,7 +9,7 @@ use Lake;
 rows_in_files();
 
 my ($files, $rounds) = (160000, 3);
-my $node = new_lake('many_files', fsync => 'off', autovacuum => 'off', 'bifang.ledger_size_max' => '1GB');
+my $node = new_lake('many_files', options => q{direct_load 'false'}, fsync => 'off', autovacuum => 'off', 'bifang.ledger_size_max' => '1GB');
 
 sub sql { return $node->safe_psql('postgres', shift) }
 
