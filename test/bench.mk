@@ -12,6 +12,10 @@ bench-dashboard: stage ## Refreshes of a dashboard with and without the aggregat
 bench-billion: stage ## One table with a key at 100 million and at a billion rows (DAYS="10 100", of 10 million rows each)
 	@test/bench/billion.sh
 
+.PHONY: bench-analyze
+bench-analyze: stage ## Memory of ANALYZE on documents of 100 kB; fails above 100 MB (ROWS=20000)
+	@test/tap.sh test/bench/analyze.pl
+
 .PHONY: bench-copy
 bench-copy: stage ## COPY FROM of Parquet beside INSERT ... SELECT of the same file (ROWS=3000000)
 	@test/bench/copy_parquet.sh

@@ -8,12 +8,12 @@
  */
 #include "pg/query/fdw.h"
 
-#include "access/htup_details.h"
 #include "utils/memutils.h"
 #include "utils/sampling.h"
 #include "utils/snapmgr.h"
 
 #include "pg/catalog/travel.h"
+#include "pg/query/planner/sample_rows.h"
 #include "pg/scan/read/scan.h"
 #include "pg/server/authors.h"
 #include "pg/server/columns.h"
@@ -32,7 +32,7 @@ typedef struct Numbered
 typedef struct Sampler
 {
 	BifangScan *scan;
-	TupleDesc desc;
+	BifangSampleRows *former;
 	Datum *values;
 	bool *isnull;
 	Numbered *rows; /* the sample, with the number of each row */
@@ -48,7 +48,7 @@ static Numbered
 form_row(Sampler *sm)
 {
 	bifang_scan_copy_row(sm->scan, sm->values, sm->isnull);
-	return (Numbered){heap_form_tuple(sm->desc, sm->values, sm->isnull), (int64) sm->seen};
+	return (Numbered){bifang_sample_row_form(sm->former, sm->values, sm->isnull), (int64) sm->seen};
 }
 
 static void
@@ -66,7 +66,7 @@ sample_row(Sampler *sm)
 			int k = (int) (sm->target * sampler_random_fract(&sm->state.randstate));
 
 			Assert(k >= 0 && k < sm->n);
-			heap_freetuple(sm->rows[k].row);
+			bifang_sample_row_free(sm->former, sm->rows[k].row);
 			sm->rows[k] = form_row(sm);
 		}
 		sm->skip -= 1;
@@ -109,7 +109,7 @@ acquire_rows(Relation relation, int elevel, HeapTuple *rows, int targrows, doubl
 			 double *totaldeadrows)
 {
 	TupleDesc desc = RelationGetDescr(relation);
-	Sampler sm = {.desc = desc, .target = targrows, .skip = -1};
+	Sampler sm = {.former = bifang_sample_rows_new(relation), .target = targrows, .skip = -1};
 	Snapshot snapshot = RegisterSnapshot(GetTransactionSnapshot());
 	BifangOptions o = options_of(relation);
 	List *attrs = NIL;
