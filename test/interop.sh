@@ -146,6 +146,8 @@ fi
 if wanted cluster; then
 	step cluster test/interop/kafka_cluster.sh
 	step cluster-feeds test/interop/kafka_cluster.sh test/interop/kafka_feeds.pl
+	step cluster-troubles test/interop/kafka_cluster.sh test/interop/kafka_troubles.pl
+	step cluster-tiered env KAFKA_VERSION=3.7.2 test/interop/kafka_cluster.sh test/interop/kafka_tiered.pl
 	[ "$steps" != cluster ] || finish
 fi
 

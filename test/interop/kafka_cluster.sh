@@ -7,11 +7,11 @@ script=${1:-test/interop/kafka_cluster.pl}
 . test/lib.sh
 
 # Where the server's user can read them.
-export BIFANG_KAFKA_JARS=$RUN/kafka-jars
+export BIFANG_KAFKA_JARS=$RUN/kafka-jars-$version
 rm -rf "$BIFANG_KAFKA_JARS"
 cp -r "$work/jars-$version" "$BIFANG_KAFKA_JARS"
 chmod -R a+rX "$BIFANG_KAFKA_JARS"
-TAP_DIR=tap-cluster test/tap.sh "$script" | awk '{ print }
+TAP_DIR=${TAP_DIR:-tap-cluster} test/tap.sh "$script" | awk '{ print }
 	/^ok .*# skip/ { sub(/.*# skip/, "SKIPPED:"); print; skipped++; next }
 	/^ok / { passed++ }
 	/^not ok / { failed++ }

@@ -28,7 +28,7 @@ my $produced = 0;
 sub sql { my ($sql) = @_; return $node->safe_psql('postgres', $sql); }
 sub becomes { my ($query, $expected, $what) = @_; return ok($node->poll_query_until('postgres', $query, $expected), $what); }
 
-sql(qq{CREATE SERVER k FOREIGN DATA WRAPPER bifang_fdw OPTIONS (format 'kafka', brokers '$brokers');
+sql(qq{CREATE SERVER k FOREIGN DATA WRAPPER bifang_fdw OPTIONS (format 'kafka', brokers '$brokers', broker_timeout '170');
 	CREATE FOREIGN TABLE plain ($columns) SERVER lake;
 	CREATE FOREIGN TABLE plain_topic () INHERITS (plain) SERVER k OPTIONS (topic 'events', value 'json', feeds_parent 'true', consumer_group 'lake');
 	CREATE FOREIGN TABLE keyed ($columns, PRIMARY KEY (id)) SERVER lake;

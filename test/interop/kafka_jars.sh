@@ -2,7 +2,9 @@
 # script ends as skipped.
 BUILD=${BUILD:-build}
 work=$BUILD/kafka-dump
-version=4.1.1
+version=${KAFKA_VERSION:-4.1.1}
+# The tests of Kafka's storage have a plug-in for tiered storage in a directory.
+test_jar() { echo "<dependency><groupId>org.apache.kafka</groupId><artifactId>$1</artifactId><version>$version</version><classifier>test</classifier></dependency>"; }
 
 if ! command -v java >/dev/null || ! command -v mvn >/dev/null; then
 	echo "SKIPPED: Kafka's programs need java and mvn"
@@ -19,6 +21,7 @@ if [ ! -e "$work/jars-$version/complete" ]; then
   <groupId>bifang</groupId><artifactId>kafka-dump</artifactId><version>1</version><packaging>pom</packaging>
   <dependencies>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>$version</version></dependency>
+    $([ -z "${KAFKA_VERSION:-}" ] || { test_jar kafka-storage; test_jar kafka-clients; })
   </dependencies>
 </project>
 XML

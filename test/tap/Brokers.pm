@@ -9,7 +9,7 @@ use POSIX ();
 use PostgreSQL::Test::Cluster;
 use PostgreSQL::Test::Utils;
 
-our @EXPORT = qw(make_brokers start_broker stop_broker address brokers_dir eventually);
+our @EXPORT = qw(make_brokers start_broker stop_broker run_tool address brokers_dir eventually);
 
 my $dir;
 my (%port, %pid);
@@ -45,7 +45,7 @@ sub certificates
 # Users alice and client may do all, user bob nothing.
 sub configure
 {
-	my ($id) = @_;
+	my ($id, @properties) = @_;
 	my @listeners = map { "$_://" . address($_, $id) } qw(PLAIN LOGIN CERT);
 	my $controller = address('CONTROLLER');
 
@@ -65,11 +65,11 @@ sub configure
 			transaction.state.log.replication.factor=1 transaction.state.log.min.isr=1 transaction.state.log.num.partitions=1
 			offsets.topic.replication.factor=1 offsets.topic.num.partitions=1
 			log.retention.ms=-1 log.cleaner.backoff.ms=500 log.cleaner.dedupe.buffer.size=8000000 broker.session.timeout.ms=60000
-			initial.broker.registration.timeout.ms=600000 auto.leader.rebalance.enable=false num.network.threads=1 num.io.threads=2), '');
+			initial.broker.registration.timeout.ms=600000 auto.leader.rebalance.enable=false num.network.threads=1 num.io.threads=2), @properties, '');
 	return;
 }
 
-sub start_broker
+sub launch
 {
 	my ($id) = @_;
 
@@ -78,6 +78,21 @@ sub start_broker
 	POSIX::dup2($log, $_) for 1, 2;
 	exec 'setpriv', '--pdeathsig', 'KILL', @java, '-XX:TieredStopAtLevel=1', 'kafka.Kafka', "$dir/$id.properties" or POSIX::_exit(1);
 }
+
+sub await_broker
+{
+	my ($id) = @_;
+
+	return eventually("broker $id listens", sub {
+		die "broker $id has ended: " . slurp_file("$dir/$id.log") if waitpid($pid{$id}, POSIX::WNOHANG) > 0;
+		IO::Socket::INET->new(address('PLAIN', $id));
+	});
+}
+
+# A broker that was killed refuses connections until the controller has given up its former session, which takes a minute.
+sub start_broker { my ($id) = @_; launch($id); return await_broker($id); }
+
+sub run_tool { my ($class, @arguments) = @_; return system_or_bail(@java, $class, '--bootstrap-server', address('PLAIN'), @arguments); }
 
 sub stop_broker
 {
@@ -88,17 +103,18 @@ sub stop_broker
 	return;
 }
 
-# Starts so many, and waits until they listen.
+# Starts so many, with further properties, and waits until they listen.
 sub make_brokers
 {
-	my @ids = 1 .. $_[0];
+	my ($n, @properties) = @_;
+	my @ids = 1 .. $n;
 
 	$dir = PostgreSQL::Test::Utils::tempdir();
 	certificates();
 	for my $id (@ids)
 	{
 		$port{$id}{$_} = PostgreSQL::Test::Cluster::get_free_port() for qw(PLAIN LOGIN CERT CONTROLLER);
-		configure($id);
+		configure($id, @properties);
 		if ($id == 1)
 		{
 			system_or_bail(@java, qw(kafka.tools.StorageTool format -t 5L6g3nShT-eMCtK--X86sw -c), "$dir/1.properties",
@@ -109,15 +125,9 @@ sub make_brokers
 			mkdir "$dir/$id";
 			append_to_file("$dir/$id/meta.properties", "version=1\nnode.id=$id\ncluster.id=5L6g3nShT-eMCtK--X86sw\n");
 		}
-		start_broker($id);
+		launch($id);
 	}
-	for my $id (@ids)
-	{
-		eventually("broker $id listens", sub {
-			die "broker $id has ended: " . slurp_file("$dir/$id.log") if waitpid($pid{$id}, POSIX::WNOHANG) > 0;
-			IO::Socket::INET->new(address('PLAIN', $id));
-		});
-	}
+	await_broker($_) for @ids;
 	return;
 }
 

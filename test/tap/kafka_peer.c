@@ -124,6 +124,52 @@ bind(int fd, const struct sockaddr *address, socklen_t n)
 	return 0;
 }
 
+static _Atomic long long n_sent;
+
+static _Atomic bool changes_ids;
+
+/* In an answer with metadata, a topic has an error code, its name and its id. */
+static void
+change_id(const struct iovec *piece)
+{
+	static const char before[] = "\0\0\011restless";
+	static unsigned char n_answers;
+	unsigned char *bytes = piece->iov_base;
+
+	for (size_t i = 0; i + sizeof before <= piece->iov_len; i++)
+		if (memcmp(bytes + i, before, sizeof before - 1) == 0)
+			bytes[i + sizeof before - 1] = ++n_answers;
+}
+
+/* From now on, the topic "restless" has another id in each answer, as if it was made again. */
+static void
+change_ids(void)
+{
+	changes_ids = true;
+}
+
+/* Counts the bytes that the mock's brokers send. */
+ssize_t
+sendmsg(int fd, const struct msghdr *message, int flags)
+{
+	struct sockaddr_in in;
+	ssize_t n;
+
+	for (size_t i = 0; changes_ids && i < message->msg_iovlen; i++)
+		change_id(&message->msg_iov[i]);
+	n = syscall(SYS_sendmsg, fd, message, flags);
+	if (n > 0 && getsockname(fd, (struct sockaddr *) &in, &(socklen_t){sizeof in}) == 0)
+		for (int i = 0; i < MOCK_BROKERS; i++)
+			n_sent += in.sin_port == ports[i] ? n : 0;
+	return n;
+}
+
+static void
+sent(void)
+{
+	printf("%lld", (long long) n_sent);
+}
+
 /* All topics are gone. */
 static void
 renew(void)
@@ -405,6 +451,19 @@ committed(void)
 	rd_kafka_destroy(consumer);
 }
 
+/* group topic seconds: is a member for so long */
+static void
+member(void)
+{
+	rd_kafka_t *consumer = client(RD_KAFKA_CONSUMER, (const char *[]){"group.id", word(), NULL});
+	rd_kafka_topic_partition_list_t *list = rd_kafka_topic_partition_list_new(1);
+
+	rd_kafka_topic_partition_list_add(list, word(), RD_KAFKA_PARTITION_UA);
+	check(rd_kafka_subscribe(consumer, list));
+	sleep((unsigned) number());
+	check(rd_kafka_consumer_close(consumer));
+}
+
 /* topic: into partition 0 what is NULL, empty, or has headers */
 static void
 produce_odd(void)
@@ -543,12 +602,15 @@ static const struct
 	{"topic_error", topic_error},
 	{"request_errors", request_errors},
 	{"coordinator", coordinator},
+	{"sent", sent},
+	{"change_ids", change_ids},
 	/* Of real brokers. */
 	{"drop", drop},
 	{"trim", trim},
 	{"leaders", leaders},
 	{"begin", begin},
 	{"aside", aside},
+	{"member", member},
 	{"end", end},
 	/* Of both. */
 	{"version", version},
