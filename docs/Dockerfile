@@ -9,7 +9,7 @@
 
 ARG POSTGRES=17
 
-# Debian 13 has librdkafka 2.8, which can crash the server.
+# Debian 13 has librdkafka 2.8, with which the extension is slower (docs/limits.md).
 FROM postgres:${POSTGRES}-bookworm AS build
 WORKDIR /src
 COPY . /src

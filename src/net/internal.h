@@ -7,6 +7,7 @@
 #include <stdatomic.h>
 
 #include "net/kafka_fetch.h"
+#include "net/kafka_gate.h"
 #include "net/kafka_window.h"
 #include "net/rdkafka.h"
 
@@ -72,6 +73,7 @@ struct BfKafkaClient
 	rd_kafka_t *handle;
 	rd_kafka_topic_t *topic; /* the one last used */
 	BfiKafkaQuestion question;
+	BfiKafkaGate gate;
 	bool broken;
 	int32_t n_files;				/* descriptors that were reserved for its brokers */
 	bool answered;					/* a broker has, ever */
@@ -81,6 +83,10 @@ struct BfKafkaClient
 	int64_t opened_ms;
 	int64_t kept_us; /* when it was kept (kafka_kept.h); 0 once a broker has answered again */
 	const BfKafkaWindow *window;	 /* borrowed; may be NULL */
+	int64_t throttled_until_ms;		 /* before then, some broker will not answer */
+	int64_t throttled_ms;			 /* in all, since somebody asked */
+	atomic_uint n_empty_fetches;	 /* counted by the library's threads */
+	BfKafkaClient *patient;			 /* owned; has a longer fetch_wait_ms; may be NULL */
 	bool all_down;					 /* the library has said so */
 	bool only_refused;				 /* all that was heard of is refused connections */
 	bool sleeps;					 /* see wake() in kafka_fetch.c */
@@ -90,6 +96,8 @@ struct BfKafkaClient
 	{
 		int32_t partition;		 /* -1: nothing is being fetched */
 		rd_kafka_queue_t *queue; /* the partition's */
+		int64_t offset;			 /* the next that is expected */
+		bool is_passed_on;		 /* `patient` fetches the partition */
 		int64_t records;		 /* taken since the fetcher was woken */
 		int64_t bytes;
 		/* After bf_kafka_fetch_rest. */
@@ -126,6 +134,9 @@ extern BfStatus bfi_kafka_await(BfKafkaClient *c, rd_kafka_queue_t *queue,
 /* The error for a code that no further attempt would change; BF_OK for others. */
 extern BfStatus
 bfi_kafka_refused(BfKafkaClient *c, rd_kafka_resp_err_t code, BfError *err) BF_MUST_CHECK;
+/* Have the brokers answered `n` fetches without records since the count was *mark, for another
+ * reason than a quota? It moves *mark past throttled fetches. */
+extern bool bfi_kafka_fetches_nothing(BfKafkaClient *c, unsigned *mark, unsigned n);
 extern void bfi_kafka_fetch_stop(BfKafkaClient *c);
 /* Lets the library stop fetching, and keeps the held records. */
 extern void bfi_kafka_fetch_halt(BfKafkaClient *c);

@@ -5,6 +5,7 @@
 
 #include <stdio.h>
 
+#include "base/minmax.h"
 #include "net/internal.h"
 #include "vec/batch.h"
 
@@ -13,9 +14,13 @@
 /* A host may have further addresses, which are tried after the one that refused. */
 #define IMPATIENT_MS 1000
 #define ATTEMPT_MS_MAX 60000
+/* Throttling postpones a deadline by so much at most. */
+#define THROTTLED_MS_MAX 300000
+#define FETCH_REQUEST 1
+/* An answer without records has about 50 bytes for each partition. */
+#define EMPTY_FETCH_BYTES_MAX 65536
 /* A pipe for each broker that the library knows of, and perhaps a connection. */
 #define BROKER_FILES 3
-#define VERSION(major, minor) ((major) << 24 | (minor) << 16)
 #define TEXT_OF(x) #x
 #define TEXT(x) TEXT_OF(x)
 #define COUNT(array) (sizeof(array) / sizeof *(array))
@@ -44,8 +49,6 @@ static const Property of_fetchers[] = {
 	{"enable.auto.offset.store", "false"},
 	{"enable.partition.eof", "true"},
 	{"check.crcs", "true"},
-	/* At the end of a log the broker keeps the next request waiting for so long. */
-	{"fetch.wait.max.ms", "5"},
 	{"fetch.error.backoff.ms", "100"},
 	{"queued.min.messages", TEXT(BFI_KAFKA_QUEUE_RECORDS)},
 	{"queued.max.messages.kbytes", TEXT(BFI_KAFKA_QUEUE_KB)},
@@ -89,6 +92,7 @@ static const struct
 	{"compression.codec", offsetof(BfKafkaSettings, compression)},
 	{NULL, offsetof(BfKafkaSettings, token_ca_file)},
 	{NULL, offsetof(BfKafkaSettings, extensions)},
+	{NULL, offsetof(BfKafkaSettings, topic)},
 };
 
 static const char *
@@ -125,6 +129,7 @@ bf_kafka_settings_equal(const BfKafkaSettings *x, const BfKafkaSettings *y)
 	}
 	return x->timeout_s == y->timeout_s && x->committed == y->committed &&
 		   x->produces == y->produces && x->batch_bytes == y->batch_bytes &&
+		   x->fetch_wait_ms == y->fetch_wait_ms &&
 		   x->idempotent == y->idempotent && x->impatient == y->impatient &&
 		   bf_login_equal(&x->login, &y->login);
 }
@@ -198,6 +203,75 @@ now_ms(const BfKafkaClient *c)
 	return c->net->host->now_us(c->net->host) / 1000;
 }
 
+/* A broker whose quota is used up answers without records, and then ignores the connection. */
+static void
+on_throttle(rd_kafka_t *handle, const char *broker, int32_t id, int ms, void *arg)
+{
+	BfKafkaClient *c = arg;
+	const int64_t now = now_ms(c);
+	const int64_t from = BF_MAX(now, c->throttled_until_ms);
+
+	(void) handle, (void) broker, (void) id;
+	if (now + ms <= from)
+		return;
+	c->throttled_ms += now + ms - from;
+	c->throttled_until_ms = now + ms;
+}
+
+int64_t
+bf_kafka_take_throttled_ms(BfKafkaClient *c)
+{
+	const int64_t ms = c->throttled_ms;
+
+	c->throttled_ms = 0;
+	return ms + (c->patient != NULL ? bf_kafka_take_throttled_ms(c->patient) : 0);
+}
+
+static int64_t
+postponed(const BfKafkaClient *c, int64_t deadline)
+{
+	const int64_t after_throttling = c->throttled_until_ms + (int64_t) c->settings.timeout_s * 1000;
+
+	return BF_MAX(deadline, BF_MIN(after_throttling, deadline + THROTTLED_MS_MAX));
+}
+
+/* On the library's threads. */
+static rd_kafka_resp_err_t
+on_response(rd_kafka_t *handle, int socket, const char *broker, int32_t id, int16_t request,
+			int16_t version, int32_t number, size_t bytes, int64_t round_trip,
+			rd_kafka_resp_err_t code, void *arg)
+{
+	BfKafkaClient *c = arg;
+
+	(void) handle, (void) socket, (void) broker, (void) id, (void) version, (void) number;
+	(void) round_trip;
+	if (request == FETCH_REQUEST && code == RD_KAFKA_RESP_ERR_NO_ERROR &&
+		bytes < EMPTY_FETCH_BYTES_MAX)
+		atomic_fetch_add(&c->n_empty_fetches, 1);
+	return RD_KAFKA_RESP_ERR_NO_ERROR;
+}
+
+static rd_kafka_resp_err_t
+on_new(rd_kafka_t *handle, const rd_kafka_conf_t *conf, void *arg, char *why, size_t room)
+{
+	BfKafkaClient *c = arg;
+
+	(void) conf, (void) why, (void) room;
+	if (bfi_kafka_needs_gate(c->rd))
+		bfi_kafka_gate_install(&c->gate, c->rd, handle);
+	return c->rd->on_response(handle, "bifang", on_response, c);
+}
+
+bool
+bfi_kafka_fetches_nothing(BfKafkaClient *c, unsigned *mark, unsigned n)
+{
+	const unsigned count = atomic_load(&c->n_empty_fetches);
+
+	if (now_ms(c) < c->throttled_until_ms + BFI_KAFKA_WAIT_MS)
+		*mark = count;
+	return count - *mark >= n;
+}
+
 int64_t
 bfi_kafka_deadline(const BfKafkaClient *c)
 {
@@ -226,7 +300,8 @@ bfi_kafka_go_on(BfKafkaClient *c, int wait_ms, int64_t deadline, rd_kafka_resp_e
 		return bf_net_unreachable(err, "the brokers refuse the connection: %s", c->trouble);
 	}
 	BF_TRY(bfi_kafka_replace_refused_token(c, &may_pass, err));
-	if ((c->refusal == RD_KAFKA_RESP_ERR_NO_ERROR || may_pass) && now_ms(c) < deadline)
+	if ((c->refusal == RD_KAFKA_RESP_ERR_NO_ERROR || may_pass) &&
+		now_ms(c) < postponed(c, deadline))
 		return bfi_kafka_renew_token(c, err);
 	c->broken = true;
 	if (c->refusal == RD_KAFKA_RESP_ERR__AUTHENTICATION)
@@ -305,13 +380,13 @@ set_if_known(const BfKafkaClient *c, rd_kafka_conf_t *conf, const char *name, co
 	return c->rd->conf_set(conf, name, value, why, sizeof why) == RD_KAFKA_CONF_OK;
 }
 
-/* These versions go on using memory that they have freed once the answer of a broker gives a topic
- * in their cache another id: it was deleted and made again. What has expired is removed as it
- * should be, so they may keep a topic for no longer than a question takes. */
-static bool
-must_forget_topics(const BfKafkaClient *c)
+bool
+bf_kafka_needs_client_per_topic(const BfNetHost *net)
 {
-	return c->rd->version() >= VERSION(2, 4) && c->rd->version() < VERSION(2, 10);
+	const BfiRdkafka *rd;
+	BfError ignored = {0};
+
+	return bfi_rdkafka(net, &rd, &ignored) == BF_OK && bfi_kafka_needs_gate(rd);
 }
 
 /* Without idempotence, one request at a time keeps the order of records that are sent again. */
@@ -334,11 +409,15 @@ configure(BfKafkaClient *c, rd_kafka_conf_t *conf, BfError *err)
 {
 	const Property isolation = {"isolation.level",
 								c->settings.committed ? "read_committed" : "read_uncommitted"};
-	const Property cache = {"metadata.max.age.ms", must_forget_topics(c) ? "50" : "900000"};
+	const Property cache = {"metadata.max.age.ms", bfi_kafka_needs_gate(c->rd) ? TEXT(BFI_KAFKA_GATE_CACHE_MS) : "900000"};
+	char wait_ms[16];
 
 	c->rd->conf_set_opaque(conf, c);
 	c->rd->conf_set_log_cb(conf, NULL);
 	c->rd->conf_set_error_cb(conf, on_error);
+	c->rd->conf_set_throttle_cb(conf, on_throttle);
+	if (c->rd->on_response != NULL)
+		c->rd->conf_interceptor_add_on_new(conf, "bifang", on_new, c);
 	set_if_known(c, conf, "enable.metrics.push", "false");
 	for (size_t i = 0; i < COUNT(texts); i++)
 		BF_TRY(set_all(c, conf, &(Property){texts[i].property, text_at(&c->settings, i)}, 1, err));
@@ -350,6 +429,9 @@ configure(BfKafkaClient *c, rd_kafka_conf_t *conf, BfError *err)
 		return set_all(c, conf, of_reporters, COUNT(of_reporters), err);
 	c->sleeps = !set_if_known(c, conf, "fetch.queue.backoff.ms", "5");
 	BF_TRY(set_all(c, conf, &isolation, 1, err));
+	/* At the end of a log the broker keeps the next request waiting for so long. */
+	snprintf(wait_ms, sizeof wait_ms, "%d", BF_MAX(c->settings.fetch_wait_ms, 5));
+	BF_TRY(set_all(c, conf, &(Property){"fetch.wait.max.ms", wait_ms}, 1, err));
 	return set_all(c, conf, of_fetchers, COUNT(of_fetchers), err);
 }
 
@@ -416,6 +498,8 @@ bfi_kafka_leave(void *client)
 		return;
 	forget_answer(c);
 	bfi_kafka_fetch_stop(c);
+	if (c->patient != NULL)
+		bfi_kafka_leave(c->patient);
 	if (c->topic != NULL)
 		c->rd->topic_destroy(c->topic);
 	c->rd->destroy(c->handle);
@@ -457,6 +541,12 @@ bfi_kafka_fetch_stop(BfKafkaClient *c)
 	while (c->fetch.next < c->fetch.n_held)
 		c->rd->message_destroy(c->fetch.held[c->fetch.next++]);
 	bfi_kafka_fetch_halt(c);
+	if (c->fetch.is_passed_on)
+	{
+		bfi_kafka_fetch_stop(c->patient);
+		c->broken |= c->patient->broken;
+	}
+	c->fetch.is_passed_on = false;
 	c->fetch.next = c->fetch.n_held = 0;
 	c->fetch.copies = NULL;
 	c->fetch.halted = false;
@@ -503,6 +593,7 @@ bfi_kafka_use_topic(BfKafkaClient *c, const char *topic, BfError *err)
 	BF_TRY(bfi_kafka_renew_token(c, err));
 	if (c->topic != NULL && strcmp(c->rd->topic_name(c->topic), topic) == 0)
 		return BF_OK;
+	BF_NEVER(err, c->topic != NULL && bfi_kafka_needs_gate(c->rd));
 	if (c->topic != NULL)
 		c->rd->topic_destroy(c->topic);
 	c->topic = c->rd->topic_new(c->handle, topic, NULL);
@@ -545,10 +636,13 @@ static BfStatus
 ask(BfKafkaClient *c, Attempts *t, BfError *err)
 {
 	BfiKafkaQuestion *q = &c->question;
-	int64_t left = t->deadline - now_ms(c);
+	int64_t throttled, left;
 
 	BF_ASSERT(!t->done && !c->broken);
-	q->timeout_ms = left < 1 ? 1 : left < t->timeout_ms ? (int) left : t->timeout_ms;
+	c->rd->poll(c->handle, 0);
+	throttled = BF_MAX(c->throttled_until_ms - now_ms(c), 0);
+	left = postponed(c, t->deadline) - now_ms(c);
+	q->timeout_ms = (int) BF_MAX(BF_MIN(left, t->timeout_ms + throttled), 1);
 	if (is_turned_away(c) && q->timeout_ms > FIRST_ATTEMPT_MS)
 		q->timeout_ms = FIRST_ATTEMPT_MS;
 	t->timeout_ms = t->timeout_ms < ATTEMPT_MS_MAX ? t->timeout_ms * 2 : t->timeout_ms;
@@ -628,7 +722,7 @@ bf_kafka_offsets(BfKafkaClient *c, const char *topic, int32_t first, int32_t n, 
 	{
 		forget_answer(c);
 		/* What failed may have gone to a broker that leads no more. */
-		q->wants_metadata = t.timeout_ms > FIRST_ATTEMPT_MS || must_forget_topics(c);
+		q->wants_metadata = t.timeout_ms > FIRST_ATTEMPT_MS || bfi_kafka_needs_gate(c->rd);
 		q->offsets = c->rd->topic_partition_list_new(n);
 		for (int32_t i = 0; i < n; i++)
 			c->rd->topic_partition_list_add(q->offsets, topic, first + i)->offset = when;
@@ -666,10 +760,8 @@ bf_kafka_ends(BfKafkaClient *c, const BfKafkaEnds *topics, int32_t n, BfError *e
 {
 	const BfKafkaEnds *e = topics;
 
-	for (; must_forget_topics(c) && e < topics + n; e++)
-		BF_TRY(bf_kafka_offsets(c, e->topic, 0, e->n_partitions, BF_KAFKA_END, e->ends, err));
-	if (e == topics + n)
-		return BF_OK;
+	if (n == 1)
+		return bf_kafka_offsets(c, e->topic, 0, e->n_partitions, BF_KAFKA_END, e->ends, err);
 	BF_TRY(bfi_kafka_use_topic(c, e->topic, err));
 	BF_TRY(ask_ends(c, topics, n, err));
 	for (int i = 0; i < c->question.offsets->cnt; i++)

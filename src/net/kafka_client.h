@@ -3,10 +3,11 @@
  *
  * A client fetches (kafka_fetch.h), produces (kafka_produce.h) or reports (kafka_group.h). It joins
  * no consumer group and creates no topic. Its threads are librdkafka's, which blocks all
- * signals in them; they call nothing of ours.
+ * signals in them; they only count answers, and pass kafka_gate.h.
  *
  * What may pass, a broker that restarts or a leader that moves, is waited for, but no longer than
- * the timeout. All waiting can be cancelled. No error has a secret of the settings in it.
+ * the timeout. The time for which a broker throttles the client does not count, up to some minutes.
+ * All waiting can be cancelled. No error has a secret of the settings in it.
  */
 #ifndef BF_NET_KAFKA_CLIENT_H
 #define BF_NET_KAFKA_CLIENT_H
@@ -28,6 +29,7 @@ typedef struct BfKafkaSettings
 	const char *key_password;
 	const char *client_id;
 	const char *rack;
+	const char *topic; /* the only one that it serves; see bf_kafka_needs_client_per_topic */
 	const char *group;		 /* of a client that only reports offsets */
 	const char *compression; /* of a producer */
 	/* Of OAUTHBEARER. */
@@ -35,6 +37,7 @@ typedef struct BfKafkaSettings
 	const char *token_ca_file;
 	const char *extensions; /* name=value,name=value */
 	int32_t timeout_s;
+	int32_t fetch_wait_ms; /* how long a broker may take to find records; 0: hardly at all */
 	int32_t batch_bytes; /* of a producer's batches, at most; 0: as the library has it */
 	bool idempotent;	 /* of a producer */
 	bool committed;		 /* records of aborted and open transactions are not there */
@@ -48,6 +51,8 @@ extern bool bf_kafka_settings_equal(const BfKafkaSettings *x, const BfKafkaSetti
 
 typedef struct BfKafkaClient BfKafkaClient;
 
+/* Does this version of the library need that, and so `topic` in the settings? Not for threads. */
+extern bool bf_kafka_needs_client_per_topic(const BfNetHost *net);
 /* Does not wait for a connection. The settings are copied. */
 extern BfStatus bf_kafka_open(const BfNetHost *net, const BfKafkaSettings *settings,
 							  BfKafkaClient **out, BfError *err) BF_MUST_CHECK;
@@ -59,6 +64,8 @@ extern const BfKafkaSettings *bf_kafka_settings(const BfKafkaClient *c);
 /* Has it these settings, apart from the timeout? */
 extern bool bf_kafka_serves(const BfKafkaClient *c, const BfKafkaSettings *settings);
 extern void bf_kafka_set_timeout(BfKafkaClient *c, int32_t timeout_s);
+/* For how long brokers have throttled it since the last call. */
+extern int64_t bf_kafka_take_throttled_ms(BfKafkaClient *c);
 
 /* Names of all topics that the user may know of, in `a` and in no order. */
 extern BfStatus bf_kafka_topics(BfKafkaClient *c, BfArena *a, const char ***names, int32_t *n,

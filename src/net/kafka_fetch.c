@@ -12,6 +12,11 @@
 
 /* How long bf_kafka_fetch_rest collects records. */
 #define REST_MS 500
+/* After so many fetches without records, a client with a longer wait takes over. */
+#define EMPTY_FETCHES 3
+#define LONG_WAIT_MS 500
+#define LONG_WAIT_GROWTH 4
+#define LONG_WAIT_MS_MAX 8000
 
 typedef struct Taking
 {
@@ -21,6 +26,7 @@ typedef struct Taking
 	BfKafkaFetched *out;
 	BfStatus status;
 	BfError *err;
+	bool needs_time; /* the broker may have given up a read of tiered storage */
 } Taking;
 
 /* As bf_kafka_fetch_start, if the client's window has the offset. */
@@ -53,6 +59,7 @@ fetch_from_window(BfKafkaClient *c, BfKafkaEach each, void *arg, BfKafkaFetched 
 	if (c->fetch.next_copy < h->n)
 		return BF_OK;
 	out->log_end = h->end;
+	out->of_window = true;
 	bfi_kafka_fetch_stop(c);
 	return BF_OK;
 }
@@ -72,8 +79,49 @@ bf_kafka_fetch_start(BfKafkaClient *c, const char *topic, int32_t partition, int
 	if (c->rd->consume_start(c->topic, partition, offset) != 0)
 		BF_FAIL(err, BF_ERR_IO, "%s", c->rd->err2str(c->rd->last_error()));
 	c->fetch.partition = partition;
+	c->fetch.offset = offset;
 	c->fetch.records = c->fetch.bytes = 0;
 	return BF_OK;
+}
+
+/* 0: the timeout leaves no room for one. */
+static int32_t
+longer_wait_ms(const BfKafkaClient *c)
+{
+	const int32_t ms =
+		c->settings.fetch_wait_ms > 0 ? c->settings.fetch_wait_ms * LONG_WAIT_GROWTH : LONG_WAIT_MS;
+
+	return ms <= LONG_WAIT_MS_MAX && ms <= (int64_t) c->settings.timeout_s * 1000 / 2 ? ms : 0;
+}
+
+/* Lets a client with a longer wait go on from the next offset. */
+static BfStatus
+pass_on(BfKafkaClient *c, BfError *err)
+{
+	BfKafkaSettings settings = c->settings;
+	BfKafkaClient *patient = c->patient;
+
+	settings.fetch_wait_ms = longer_wait_ms(c);
+	BF_ASSERT(settings.fetch_wait_ms > 0);
+	bfi_kafka_fetch_halt(c);
+	if (patient == NULL)
+		BF_TRY(bf_kafka_open(c->net, &settings, &patient, err));
+	c->patient = patient;
+	c->fetch.is_passed_on = true;
+	patient->answered = true;
+	bf_kafka_set_timeout(patient, settings.timeout_s);
+	return bf_kafka_fetch_start(patient, c->rd->topic_name(c->topic), c->fetch.partition,
+								c->fetch.offset, err);
+}
+
+/* After a call that was passed on, the client has the state of the one that took it. */
+static BfStatus
+take_back(BfKafkaClient *c, BfStatus status)
+{
+	c->broken |= c->patient->broken;
+	if (c->patient->fetch.partition < 0)
+		bfi_kafka_fetch_stop(c);
+	return status;
 }
 
 BfKafkaRecord
@@ -94,7 +142,7 @@ take(rd_kafka_message_t *m, void *arg)
 	BfKafkaClient *c = t->client;
 
 	/* The library goes on behind a batch that it could not read. */
-	if (t->status != BF_OK || t->out->lost)
+	if (t->status != BF_OK || t->out->lost || t->needs_time)
 		return;
 	if (BF_LIKELY(m->err == RD_KAFKA_RESP_ERR_NO_ERROR))
 	{
@@ -102,10 +150,13 @@ take(rd_kafka_message_t *m, void *arg)
 
 		BF_ASSERT(m->partition == c->fetch.partition);
 		c->fetch.bytes += (int64_t) m->len;
+		c->fetch.offset = m->offset + (m->offset < INT64_MAX);
 		t->status = t->each(t->arg, &r, t->err);
 	}
 	else if (m->err == RD_KAFKA_RESP_ERR__PARTITION_EOF)
 		t->out->log_end = m->offset;
+	else if (m->err == RD_KAFKA_RESP_ERR_UNKNOWN && longer_wait_ms(c) > 0)
+		t->needs_time = true;
 	else
 	{
 		t->status = bfi_kafka_refused(c, m->err, t->err);
@@ -137,6 +188,8 @@ bf_kafka_fetch_rest(BfKafkaClient *c, int64_t last, BfError *err)
 	bool more = true;
 
 	BF_ASSERT(c->fetch.partition >= 0);
+	if (c->fetch.is_passed_on)
+		return take_back(c, bf_kafka_fetch_rest(c->patient, last, err));
 	if (c->fetch.halted)
 		return BF_OK;
 	if (c->fetch.held == NULL)
@@ -172,7 +225,7 @@ take_held(Taking *t)
 		take(c->fetch.held[c->fetch.next], t);
 		c->rd->message_destroy(c->fetch.held[c->fetch.next++]);
 	}
-	if (c->fetch.next == c->fetch.n_held)
+	if (c->fetch.next == c->fetch.n_held || t->needs_time)
 		bfi_kafka_fetch_stop(c);
 	return t->status;
 }
@@ -180,8 +233,9 @@ take_held(Taking *t)
 BfStatus
 bf_kafka_fetch(BfKafkaClient *c, BfKafkaEach each, void *arg, BfKafkaFetched *out, BfError *err)
 {
-	Taking t = {c, each, arg, out, BF_OK, err};
+	Taking t = {c, each, arg, out, BF_OK, err, false};
 	int64_t deadline = bfi_kafka_deadline(c);
+	unsigned mark = atomic_load(&c->n_empty_fetches);
 	int n;
 
 	BF_ASSERT(c->fetch.partition >= 0);
@@ -189,11 +243,19 @@ bf_kafka_fetch(BfKafkaClient *c, BfKafkaEach each, void *arg, BfKafkaFetched *ou
 	BF_TRY(bf_check_cancel(c->net->host, err));
 	if (c->fetch.copies != NULL)
 		return fetch_from_window(c, each, arg, out, err);
+	if (c->fetch.is_passed_on)
+		return take_back(c, bf_kafka_fetch(c->patient, each, arg, out, err));
 	if (c->fetch.halted)
 		return take_held(&t);
 	while ((n = c->rd->consume_callback(c->topic, c->fetch.partition, BFI_KAFKA_WAIT_MS, take,
 										&t)) == 0)
+	{
 		BF_TRY(bfi_kafka_go_on(c, 0, deadline, RD_KAFKA_RESP_ERR__TIMED_OUT, err));
+		if (bfi_kafka_fetches_nothing(c, &mark, EMPTY_FETCHES) && longer_wait_ms(c) > 0)
+			return pass_on(c, err);
+	}
+	if (t.needs_time && t.status == BF_OK)
+		return pass_on(c, err);
 	out->lost |= n < 0;
 	c->fetch.records += n;
 	if (c->sleeps && (c->fetch.records >= BFI_KAFKA_QUEUE_RECORDS / 2 ||

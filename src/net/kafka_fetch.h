@@ -3,6 +3,11 @@
  *
  * The library fetches ahead, follows the leader, checks checksums, decompresses, and leaves out
  * control records and those of aborted transactions. It never goes on elsewhere by itself.
+ *
+ * A fetch lets the broker wait for only 5 ms, because the one at the end of a log holds up all later
+ * requests. But before version 3.8, Kafka gives up a read of tiered storage when that wait is over.
+ * So if fetches bring nothing although the log has more, a second client with a longer wait takes
+ * over the partition, and if need be a third.
  */
 #ifndef BF_NET_KAFKA_FETCH_H
 #define BF_NET_KAFKA_FETCH_H
@@ -27,6 +32,7 @@ typedef BfStatus (*BfKafkaEach)(void *arg, const BfKafkaRecord *r, BfError *err)
 typedef struct BfKafkaFetched
 {
 	int64_t log_end; /* all before it has come; -1: there is more */
+	bool of_window;	 /* only the window ends there */
 	bool lost;		 /* the broker does not have the next offset, or something else went wrong */
 } BfKafkaFetched;
 

@@ -35,15 +35,14 @@ remove_expired(const BfNetHost *net)
 	return NULL;
 }
 
+/* Returns the client that must go if all places are taken. One that reports is used least. */
 static BfKafkaClient *
-remove_oldest(void)
+make_room(BfKafkaClient *c)
 {
-	int32_t oldest = 0;
-
-	for (int32_t i = 1; i < kept.n; i++)
-		if (kept.clients[i]->kept_us < kept.clients[oldest]->kept_us)
-			oldest = i;
-	return remove_client(oldest);
+	for (int32_t i = 0; i < kept.n && c->settings.group == NULL; i++)
+		if (kept.clients[i]->settings.group != NULL)
+			return remove_client(i);
+	return c;
 }
 
 /* Runs on a thread for as long as any client is kept. */
@@ -78,14 +77,16 @@ bf_kafka_keep(BfKafkaClient *c)
 
 	net->release_files(c->n_files);
 	c->n_files = 0;
+	if (c->patient != NULL)
+		bf_kafka_close(c->patient);
+	c->patient = NULL;
 	c->kept_us = net->host->now_us(net->host);
 	net->lock();
 	kept.is_watched = kept.is_watched || net->start(close_expired, (void *) (uintptr_t) net);
 	if (kept.is_watched)
-	{
-		spare = kept.n == KEPT_MAX ? remove_oldest() : NULL;
+		spare = kept.n == KEPT_MAX ? make_room(c) : NULL;
+	if (spare != c)
 		kept.clients[kept.n++] = c;
-	}
 	net->unlock();
 	if (spare != NULL)
 		bf_kafka_close(spare);

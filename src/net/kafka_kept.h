@@ -9,7 +9,7 @@
 
 #include "net/kafka_client.h"
 
-/* Takes over a client that rests (bf_kafka_rest). If there is no room, the oldest is closed. */
+/* Takes over a client that rests (bf_kafka_rest). It is closed at once if there is no room. */
 extern void bf_kafka_keep(BfKafkaClient *c);
 /* Returns a kept client that serves these settings (bf_kafka_serves), or NULL. */
 extern BfKafkaClient *bf_kafka_take_kept(const BfNetHost *net, const BfKafkaSettings *settings);

@@ -368,7 +368,7 @@ bf_kafka_cursor_next(BfKafkaCursor *k, BfKafkaEach each, void *arg, BfError *err
 		k->next = behind.log_end;
 	if (next_wanted(k) < 0)
 		bfi_kafka_fetch_stop(c);
-	else if (behind.lost || behind.log_end >= 0)
+	else if (behind.lost || (behind.log_end >= 0 && !behind.of_window))
 		return recover(k, err);
 	/* With more to come, a cursor that rests lets the queue fill, which stops the library too. A
 	 * fetch may return without a record, and stopping then would never get past a slow broker. */

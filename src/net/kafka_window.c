@@ -9,6 +9,8 @@
 
 #define WINDOW_BYTES_MAX ((size_t) 64 << 20)
 #define FIRST_ROOM 8
+/* So many fetches without records end a window; a cursor then asks with more patience. */
+#define EMPTY_FETCHES(partitions) (3 + (unsigned) BF_MIN(partitions, 16))
 
 typedef struct Filling
 {
@@ -88,6 +90,7 @@ keep_record(Filling *f, const rd_kafka_message_t *m, BfError *err)
 		return BF_OK;
 	BF_TRY(make_room(f, h, err));
 	copy = &h->records[h->n++];
+	h->end = r.offset + 1;
 	*copy = (BfiKafkaCopy){r.offset, r.timestamp_ms, r.key, r.value,
 						   .epoch = rd->message_leader_epoch ? rd->message_leader_epoch(m) : -1};
 	BF_TRY(copy_view(f, &copy->key, err));
@@ -153,6 +156,7 @@ static BfStatus
 fetch_all(Filling *f, BfError *err)
 {
 	BfKafkaClient *c = f->client;
+	unsigned mark = atomic_load(&c->n_empty_fetches);
 	int64_t deadline = 0;
 
 	for (int32_t p = 0; p < f->window->n; p++)
@@ -167,9 +171,12 @@ fetch_all(Filling *f, BfError *err)
 		{
 			deadline = deadline != 0 ? deadline : bfi_kafka_deadline(c);
 			BF_TRY(bfi_kafka_go_on(c, 0, deadline, RD_KAFKA_RESP_ERR__TIMED_OUT, err));
+			if (bfi_kafka_fetches_nothing(c, &mark, EMPTY_FETCHES(f->n_active)))
+				break;
 			continue;
 		}
 		deadline = 0;
+		mark = atomic_load(&c->n_empty_fetches);
 		status = take_message(f, m, err);
 		c->rd->message_destroy(m);
 		BF_TRY(status);

@@ -16,7 +16,7 @@ bfi_rdkafka(const BfNetHost *net, const BfiRdkafka **out, BfError *err)
 	static const BfNetFunction functions[] = {BFI_RDKAFKA_FUNCTIONS(FUNCTION)};
 	static const BfNetFunction version[] = {FUNCTION(version)};
 	static bool loaded;
-	void *epoch;
+	void *epoch, *on_response;
 
 	*out = &table;
 	if (loaded)
@@ -28,6 +28,8 @@ bfi_rdkafka(const BfNetHost *net, const BfiRdkafka **out, BfError *err)
 	BF_TRY(bf_net_load(net, LIBRARY, functions, sizeof functions / sizeof *functions, err));
 	BF_TRY(net->function(LIBRARY, "rd_kafka_message_leader_epoch", &epoch, err));
 	memcpy(&table.message_leader_epoch, &epoch, sizeof epoch);
+	BF_TRY(net->function(LIBRARY, "rd_kafka_interceptor_add_on_response_received", &on_response, err));
+	memcpy(&table.on_response, &on_response, sizeof on_response);
 	BF_ASSERT(table.new != NULL &&table.destroy != NULL);
 	loaded = true;
 	return BF_OK;

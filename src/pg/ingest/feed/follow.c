@@ -375,24 +375,27 @@ note_visit(Feed *feed, const Visit *v)
 	feed->unlogged_rows += a->rows;
 }
 
-/* A feed whose visit is slow rests for a time, so that the others keep most of the time. */
+/* A feed whose visit is slow rests for a time, so that the others keep most of the time. Waiting
+ * for a quota does not count, or the feed would leave half of the quota unused. */
 static void
 visit(BifangFeedFollower *f, Feed *feed)
 {
 	const BifangScratch scratch = bifang_scratch_begin("bifang visit");
 	Visit v = {feed, GetCurrentTimestamp(), scratch.cxt};
+	const int64 throttled_us = bifang_kinds_throttled_us();
 	const ErrorData *error = f->transaction(ingest_or_give_way, &v, "bifang: follow a feed");
 	const TimestampTz now = GetCurrentTimestamp();
+	const int64 busy_us = now - v.began - (bifang_kinds_throttled_us() - throttled_us);
 
 	feed->is_due = true;
 	if (error == NULL && v.is_done)
 		note_visit(feed, &v);
-	if (now - v.began > SLOW_US)
-		feed->rests_until = Max(feed->rests_until, now + (now - v.began));
+	if (busy_us > SLOW_US)
+		feed->rests_until = Max(feed->rests_until, now + busy_us);
 	if (error != NULL)
 	{
-		feed->rests_until = now + Max(Min(USECS_PER_SEC << Min(feed->failures, 4), UNASKED_US),
-									  (now - v.began) * 4);
+		feed->rests_until =
+			now + Max(Min(USECS_PER_SEC << Min(feed->failures, 4), UNASKED_US), busy_us * 4);
 		feed->thorough_at = 0;
 		if (feed->failures++ > 0)
 			(void) f->transaction(leave_to_job, feed, "bifang: note an error");

@@ -62,6 +62,8 @@ typedef struct BifangFeedCalls
 	void (*read_rest)(BifangWorklist *w, const BifangOptions *o);
 	/* Makes this process a follower, which keeps its connections and waits only briefly. */
 	void (*follow)(void);
+	/* For how long in all the brokers have throttled this process. */
+	int64 (*throttled_us)(void);
 	/* Asks for the ends of BifangFeedEnds *, all of one server and user. False: that has failed. */
 	bool (*poll)(const List *feeds);
 	/* Tells the feed's consumer group of the mark. */
@@ -187,6 +189,8 @@ bifang_reads_on_threads(const BifangKind *kind)
 extern void bifang_kinds_init(void);
 /* Calls BifangFeedCalls.follow of every kind that has it. */
 extern void bifang_kinds_follow(void);
+/* The sum of BifangFeedCalls.throttled_us. */
+extern int64 bifang_kinds_throttled_us(void);
 /* Takes the step for every kind that has an outbox. `subid` is for BIFANG_OUTBOX_ABORT_SUB. */
 extern void bifang_outboxes(BifangOutboxStep step, SubTransactionId subid);
 /* The sorted paths of the plain files that a location names. Warns of files of other formats, and

@@ -53,6 +53,17 @@ bifang_kinds_follow(void)
 			((const BifangKind *) *format)->feed->follow();
 }
 
+int64
+bifang_kinds_throttled_us(void)
+{
+	int64 us = 0;
+
+	for (const BifangFormat *const *format = bifang_formats(); *format != NULL; format++)
+		if (((const BifangKind *) *format)->feed != NULL)
+			us += ((const BifangKind *) *format)->feed->throttled_us();
+	return us;
+}
+
 void
 bifang_outboxes(BifangOutboxStep step, SubTransactionId subid)
 {

@@ -39,6 +39,8 @@ static struct
 } * idle;
 
 static bool is_follower;
+static uint64 n_connects;
+static int64 throttled_us;
 
 void
 bifang_kafka_follow(void)
@@ -50,6 +52,18 @@ bool
 bifang_kafka_is_follower(void)
 {
 	return is_follower;
+}
+
+uint64
+bifang_kafka_connects(void)
+{
+	return n_connects;
+}
+
+int64
+bifang_kafka_throttled_us(void)
+{
+	return throttled_us;
 }
 
 static void
@@ -84,6 +98,8 @@ bifang_kafka_settings(const BifangOptions *o, bool produces)
 		ereport(ERROR, (errcode(ERRCODE_FDW_OPTION_NAME_NOT_FOUND),
 						errmsg("server \"%s\" has no option \"brokers\"", server)));
 	bifang_options_check_read(o);
+	if (bf_kafka_needs_client_per_topic(bifang_net_host()))
+		s.topic = bifang_to_utf8_or_null(o->topic);
 	bifang_login_options_find(o->userid, o->serverid, &login);
 	if (strstr(s.protocol, "ssl") != NULL)
 	{
@@ -136,6 +152,7 @@ open_client(const BfKafkaSettings *settings)
 		}
 	bf_error_clear(&err);
 	c = settings->impatient ? bf_kafka_take_kept(net, settings) : NULL;
+	n_connects += c == NULL && settings->group == NULL && !settings->produces;
 	if (c != NULL || bf_kafka_open(net, settings, &c, &err) == BF_OK)
 		return c;
 	release_files(CLIENT_FILES);
@@ -173,6 +190,7 @@ give_back(void *arg)
 {
 	BfKafkaClient *c = ((Loan *) arg)->client;
 
+	throttled_us += bf_kafka_take_throttled_ms(c) * 1000;
 	if (idle != NULL && idle->n < IDLE_MAX && bf_kafka_rest(c))
 		idle->clients[idle->n++] = c;
 	else

@@ -11,6 +11,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
+#include "pg/server/net.h"
 
 #define POLL_WAIT_S 1
 
@@ -120,8 +121,8 @@ question_for(BfKafkaEnds *topics, int32 *n, const BifangFeedEnds *feed)
 	return e;
 }
 
-bool
-bifang_feeds_poll(const List *feeds)
+static bool
+poll_together(const List *feeds)
 {
 	BfKafkaSettings settings =
 		bifang_kafka_settings(((const BifangFeedEnds *) linitial(feeds))->feed, false);
@@ -138,8 +139,24 @@ bifang_feeds_poll(const List *feeds)
 	status = bf_kafka_ends(bifang_kafka_client(cxt, &settings), topics, n, &err);
 	MemoryContextDelete(cxt);
 	bifang_foreach (BifangFeedEnds, feed, feeds)
+	{
 		feed->ends = ((BfKafkaEnds *) list_nth(questions, foreach_current_index(feed)))->ends;
+		if (status == BF_OK)
+			bifang_watch_ends(feed->feed, feed->ends, feed->n);
+	}
 	return status == BF_OK;
+}
+
+bool
+bifang_feeds_poll(const List *feeds)
+{
+	bool is_answered = true;
+
+	if (!bf_kafka_needs_client_per_topic(bifang_net_host()))
+		return poll_together(feeds);
+	bifang_foreach (BifangFeedEnds, feed, feeds)
+		is_answered = is_answered && poll_together(list_make1(feed));
+	return is_answered;
 }
 
 void

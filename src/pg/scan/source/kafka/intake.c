@@ -81,6 +81,7 @@ ends_to_take(const BifangOptions *o, const BifangFeedMark *mark, const BifangTak
 	if (MyBackendType == B_BG_WORKER)
 		hurried.broker_timeout = Min(o->broker_timeout, WORKER_WAIT_S);
 	BIFANG_CALL_OF(bifang_to_utf8(o->topic), bifang_ends_try, &hurried, NULL, &m);
+	bifang_watch_ends(o, m.ends, m.n_partitions);
 	bifang_foreach_int (p, how->held)
 		if (p < Min(m.n_partitions, mark->n))
 			m.ends[p] = Min(m.ends[p], mark->offsets[p] + how->retries);
@@ -91,10 +92,8 @@ static void
 find_records(Intake *in, const BifangFeedMark *mark, const BifangTaking *how)
 {
 	BifangAsking *a = in->asking;
-	const char *loss;
+	const char *loss = bifang_watch_continue(a, mark, how->thorough);
 
-	BIFANG_CALL(bifang_asking_continue, a, mark,
-				((BfIngestAsk){.thorough = how->thorough, .reads = true}), &loss);
 	if (loss != NULL && !how->accept_loss)
 		bifang_refuse_loss(loss);
 	if (loss != NULL)

@@ -112,6 +112,7 @@ static const BifangFeedCalls feed_calls = {.partitions = bifang_feed_partitions,
 										   .reach_back = bifang_feed_reach_back,
 										   .read_rest = bifang_feed_read_rest,
 										   .follow = bifang_kafka_follow,
+										   .throttled_us = bifang_kafka_throttled_us,
 										   .poll = bifang_feeds_poll,
 										   .report = bifang_feed_report};
 

@@ -30,6 +30,10 @@ extern BfKafkaClient *bifang_kafka_client(MemoryContext cxt, const BfKafkaSettin
 /* See BifangFeedCalls.follow. */
 extern void bifang_kafka_follow(void);
 extern bool bifang_kafka_is_follower(void);
+/* How many clients this process has opened to read topics. */
+extern uint64 bifang_kafka_connects(void);
+/* See BifangFeedCalls.throttled_us. */
+extern int64 bifang_kafka_throttled_us(void);
 
 /* outage.c */
 
@@ -84,6 +88,15 @@ BIFANG_NORETURN extern void bifang_refuse_loss(const char *loss);
 /* Returns the text of the probe record behind the moment's end of a partition, palloc'd. */
 extern char *
 bifang_asking_probe(BifangAsking *a, const BifangFeedMark *mark, int32 p, bool after_loss);
+
+/* watch.c */
+
+/* Notes the ends that the brokers have just told of a feed's topic. */
+extern void bifang_watch_ends(const BifangOptions *o, const int64_t *ends, int32 n);
+/* As bifang_asking_continue for an ingest, right after the moment's ends were told. A follower
+ * fetches only those probe records that it has a reason to doubt. Returns the loss, or NULL. */
+extern const char *
+bifang_watch_continue(BifangAsking *a, const BifangFeedMark *mark, bool thorough);
 
 /* waiting.c */
 
