@@ -77,6 +77,13 @@ version(void)
 	return 0;
 }
 
+static int
+no_events(rd_kafka_t *handle, int timeout_ms)
+{
+	(void) handle, (void) timeout_ms;
+	return 0;
+}
+
 static bool
 errand(void (*work)(void *arg), void *arg, BfErrandWait wait)
 {
@@ -96,6 +103,7 @@ outcome_of_search(int64_t start, int64_t time_ms)
 									   .metadata = metadata,
 									   .metadata_destroy = metadata_destroy,
 									   .topic_name = topic_name,
+									   .poll = no_events,
 									   .version = version};
 	char topic[] = "t";
 	BfNetHost net = *test_net_host();

@@ -9,6 +9,7 @@
 
 #include "access/detoast.h"
 #include "access/heaptoast.h"
+#include "access/sysattr.h"
 #include "access/toast_internals.h"
 #include "catalog/pg_inherits.h"
 #include "catalog/pg_statistic_ext.h"
