@@ -129,9 +129,8 @@ bf_kafka_settings_equal(const BfKafkaSettings *x, const BfKafkaSettings *y)
 	}
 	return x->timeout_s == y->timeout_s && x->committed == y->committed &&
 		   x->produces == y->produces && x->batch_bytes == y->batch_bytes &&
-		   x->fetch_wait_ms == y->fetch_wait_ms &&
-		   x->idempotent == y->idempotent && x->impatient == y->impatient &&
-		   bf_login_equal(&x->login, &y->login);
+		   x->fetch_wait_ms == y->fetch_wait_ms && x->idempotent == y->idempotent &&
+		   x->impatient == y->impatient && bf_login_equal(&x->login, &y->login);
 }
 
 /* ---- trouble ---- */
@@ -409,7 +408,8 @@ configure(BfKafkaClient *c, rd_kafka_conf_t *conf, BfError *err)
 {
 	const Property isolation = {"isolation.level",
 								c->settings.committed ? "read_committed" : "read_uncommitted"};
-	const Property cache = {"metadata.max.age.ms", bfi_kafka_needs_gate(c->rd) ? TEXT(BFI_KAFKA_GATE_CACHE_MS) : "900000"};
+	const Property cache = {"metadata.max.age.ms",
+							bfi_kafka_needs_gate(c->rd) ? TEXT(BFI_KAFKA_GATE_CACHE_MS) : "900000"};
 	char wait_ms[16];
 
 	c->rd->conf_set_opaque(conf, c);

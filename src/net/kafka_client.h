@@ -29,7 +29,7 @@ typedef struct BfKafkaSettings
 	const char *key_password;
 	const char *client_id;
 	const char *rack;
-	const char *topic; /* the only one that it serves; see bf_kafka_needs_client_per_topic */
+	const char *topic;		 /* the only one that it serves; see bf_kafka_needs_client_per_topic */
 	const char *group;		 /* of a client that only reports offsets */
 	const char *compression; /* of a producer */
 	/* Of OAUTHBEARER. */
@@ -38,9 +38,9 @@ typedef struct BfKafkaSettings
 	const char *extensions; /* name=value,name=value */
 	int32_t timeout_s;
 	int32_t fetch_wait_ms; /* how long a broker may take to find records; 0: hardly at all */
-	int32_t batch_bytes; /* of a producer's batches, at most; 0: as the library has it */
-	bool idempotent;	 /* of a producer */
-	bool committed;		 /* records of aborted and open transactions are not there */
+	int32_t batch_bytes;   /* of a producer's batches, at most; 0: as the library has it */
+	bool idempotent;	   /* of a producer */
+	bool committed;		   /* records of aborted and open transactions are not there */
 	bool produces;
 	bool impatient; /* fails soon if every broker refuses the first connection */
 } BfKafkaSettings;

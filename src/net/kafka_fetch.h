@@ -4,10 +4,10 @@
  * The library fetches ahead, follows the leader, checks checksums, decompresses, and leaves out
  * control records and those of aborted transactions. It never goes on elsewhere by itself.
  *
- * A fetch lets the broker wait for only 5 ms, because the one at the end of a log holds up all later
- * requests. But before version 3.8, Kafka gives up a read of tiered storage when that wait is over.
- * So if fetches bring nothing although the log has more, a second client with a longer wait takes
- * over the partition, and if need be a third.
+ * A fetch lets the broker wait for only 5 ms, because the one at the end of a log holds up all
+ * later requests. But before version 3.8, Kafka gives up a read of tiered storage when that wait is
+ * over. So if fetches bring nothing although the log has more, a second client with a longer wait
+ * takes over the partition, and if need be a third.
  */
 #ifndef BF_NET_KAFKA_FETCH_H
 #define BF_NET_KAFKA_FETCH_H

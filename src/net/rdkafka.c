@@ -28,7 +28,8 @@ bfi_rdkafka(const BfNetHost *net, const BfiRdkafka **out, BfError *err)
 	BF_TRY(bf_net_load(net, LIBRARY, functions, sizeof functions / sizeof *functions, err));
 	BF_TRY(net->function(LIBRARY, "rd_kafka_message_leader_epoch", &epoch, err));
 	memcpy(&table.message_leader_epoch, &epoch, sizeof epoch);
-	BF_TRY(net->function(LIBRARY, "rd_kafka_interceptor_add_on_response_received", &on_response, err));
+	BF_TRY(
+		net->function(LIBRARY, "rd_kafka_interceptor_add_on_response_received", &on_response, err));
 	memcpy(&table.on_response, &on_response, sizeof on_response);
 	BF_ASSERT(table.new != NULL &&table.destroy != NULL);
 	loaded = true;
