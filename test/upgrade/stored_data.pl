@@ -240,8 +240,9 @@ for my $version (versions())
 	like(error_of($update), qr/transaction\ "p"\ is\ prepared.*HINT/sx, "$version: no update beside a prepared transaction");
 	sql(q{COMMIT PREPARED 'p'});
 	check_before_update($version);
-	like(error_of($update) =~ s/\S+\ WARNING:\ \ mirror\ public.mirror\ follows[^\n]*\nHINT:[^\n]*\n//rx, $version ge '0.6' ? qr/\A\z/x : qr/\A\S+\ INFO:\ \ role\ backup\ may\ read[^\n]*\nDETAIL:[^\n]*\z/x, "$version: updated");
-	$node->command_ok([ 'pg_dump', '-U', 'backup', '-f', "$dir/new", '-d', $node->connstr('postgres') ], "$version: a role that could dump still can");
+	like((run_command([ 'pg_dump', '-d', $node->connstr('postgres') ]))[0], qr/^COPY[ ]public[.]prepared[ ].*\n1\n2\n/mx, "$version: a dump has the rows before the update") if $version ge '0.6';
+	like(error_of($update) =~ s/\S+\ WARNING:\ \ mirror\ public.mirror\ follows[^\n]*\nHINT:[^\n]*\n//rx, qr/\A\S+\ INFO:\ \ role\ backup\ may\ read[^\n]*\nDETAIL:[^\n]*\z/x, "$version: updated");
+	$node->command_ok([ 'env', 'PGOPTIONS=-c bifang.dump_rows=off', 'pg_dump', '-U', 'backup', '-f', "$dir/new", '-d', $node->connstr('postgres') ], "$version: a role that could dump still can");
 	like(slurp_file("$dir/new"), qr/^GRANT\ SELECT\ ON\ TABLE\ bifang.release\ TO\ backup/mx, "$version: and the dump has its new grants");
 	check_options($version, 'postgres');
 	is(sql('SELECT count(*) FROM prepared'), 2, "$version: the prepared rows are there");

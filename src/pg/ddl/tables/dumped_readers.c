@@ -4,6 +4,7 @@
 #include "pg/ddl/tables/dumped_readers.h"
 
 #include "access/xact.h"
+#include "miscadmin.h"
 #include "storage/lmgr.h"
 #include "utils/builtins.h"
 #include "utils/memutils.h"

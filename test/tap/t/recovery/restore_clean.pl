@@ -31,10 +31,10 @@ sql(q{CREATE TABLE iceberg_tables (catalog_name text, table_namespace text, tabl
 	previous_metadata_location text, PRIMARY KEY (catalog_name, table_namespace, table_name)); CREATE DATABASE shop});
 $db = 'shop';
 sql(qq{CREATE EXTENSION bifang_fdw;
-	CREATE SERVER own FOREIGN DATA WRAPPER bifang_fdw OPTIONS (managed 'true');
-	CREATE SERVER rest FOREIGN DATA WRAPPER bifang_fdw OPTIONS (managed 'true', catalog 'rest', catalog_uri '${\ $rest->url }');
-	CREATE SERVER hive FOREIGN DATA WRAPPER bifang_fdw OPTIONS (managed 'true', catalog 'hive', catalog_uri '${\ $hive->uri }', catalog_warehouse '$dir/hive');
-	CREATE SERVER sql FOREIGN DATA WRAPPER bifang_fdw OPTIONS (managed 'true', catalog 'sql', catalog_host '${\ $node->host }',
+	CREATE SERVER own FOREIGN DATA WRAPPER bifang_fdw OPTIONS (managed 'true', warehouse '$dir/own_local');
+	CREATE SERVER rest FOREIGN DATA WRAPPER bifang_fdw OPTIONS (managed 'true', warehouse '$dir/rest_local', catalog 'rest', catalog_uri '${\ $rest->url }');
+	CREATE SERVER hive FOREIGN DATA WRAPPER bifang_fdw OPTIONS (managed 'true', warehouse '$dir/hive_local', catalog 'hive', catalog_uri '${\ $hive->uri }', catalog_warehouse '$dir/hive');
+	CREATE SERVER sql FOREIGN DATA WRAPPER bifang_fdw OPTIONS (managed 'true', warehouse '$dir/sql_local', catalog 'sql', catalog_host '${\ $node->host }',
 		catalog_port '${\ $node->port }', catalog_dbname 'postgres', catalog_warehouse '$dir/sql');
 	CREATE USER MAPPING FOR postgres SERVER sql OPTIONS (user 'postgres');}
 	. each_table(q{CREATE FOREIGN TABLE %s (id int) SERVER %s OPTIONS (primary_key 'id'); INSERT INTO %s VALUES (1), (2), (4);
