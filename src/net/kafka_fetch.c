@@ -5,6 +5,7 @@
 
 #include <stdio.h>
 
+#include "base/minmax.h"
 #include "base/sort.h"
 #include "net/internal.h"
 #include "vec/batch.h"
@@ -14,7 +15,8 @@
 #define REST_MS 500
 /* After so many fetches without records, a client with a longer wait takes over. */
 #define EMPTY_FETCHES 3
-#define LONG_WAIT_MS 500
+/* Generous, because a read that is cancelled late can damage the broker's cache (KAFKA-15931). */
+#define LONG_WAIT_MS 2000
 #define LONG_WAIT_GROWTH 4
 #define LONG_WAIT_MS_MAX 8000
 
@@ -88,28 +90,31 @@ bf_kafka_fetch_start(BfKafkaClient *c, const char *topic, int32_t partition, int
 static int32_t
 longer_wait_ms(const BfKafkaClient *c)
 {
-	const int32_t ms =
-		c->settings.fetch_wait_ms > 0 ? c->settings.fetch_wait_ms * LONG_WAIT_GROWTH : LONG_WAIT_MS;
+	const int32_t present = c->settings.fetch_wait_ms;
+	const int64_t most = BF_MIN((int64_t) c->settings.timeout_s * 1000 / 2, LONG_WAIT_MS_MAX);
+	const int64_t ms = BF_MIN(present > 0 ? present * LONG_WAIT_GROWTH : LONG_WAIT_MS, most);
 
-	return ms <= LONG_WAIT_MS_MAX && ms <= (int64_t) c->settings.timeout_s * 1000 / 2 ? ms : 0;
+	return ms > present ? (int32_t) ms : 0;
 }
 
-/* Lets a client with a longer wait go on from the next offset. */
+/* Lets a client with a longer wait go on from the next offset. It is a new one, because the last
+ * may still be waiting at the end of a log. */
 static BfStatus
 pass_on(BfKafkaClient *c, BfError *err)
 {
 	BfKafkaSettings settings = c->settings;
-	BfKafkaClient *patient = c->patient;
+	BfKafkaClient *patient;
 
 	settings.fetch_wait_ms = longer_wait_ms(c);
 	BF_ASSERT(settings.fetch_wait_ms > 0);
 	bfi_kafka_fetch_halt(c);
-	if (patient == NULL)
-		BF_TRY(bf_kafka_open(c->net, &settings, &patient, err));
+	if (c->patient != NULL)
+		bf_kafka_close(c->patient);
+	c->patient = NULL;
+	BF_TRY(bf_kafka_open(c->net, &settings, &patient, err));
 	c->patient = patient;
 	c->fetch.is_passed_on = true;
 	patient->answered = true;
-	bf_kafka_set_timeout(patient, settings.timeout_s);
 	return bf_kafka_fetch_start(patient, c->rd->topic_name(c->topic), c->fetch.partition,
 								c->fetch.offset, err);
 }
@@ -119,6 +124,8 @@ static BfStatus
 take_back(BfKafkaClient *c, BfStatus status)
 {
 	c->broken |= c->patient->broken;
+	if (c->patient->trouble[0] != '\0')
+		memcpy(c->trouble, c->patient->trouble, sizeof c->trouble);
 	if (c->patient->fetch.partition < 0)
 		bfi_kafka_fetch_stop(c);
 	return status;
