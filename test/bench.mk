@@ -110,6 +110,10 @@ bench-week: stage ## Metadata, files and cost of a simulated week with an insert
 bench-embedded: stage ## Loads and queries in the embedded warehouse and in a directory (ROWS=5000000)
 	@test/tap.sh test/bench/embedded.pl
 
+.PHONY: bench-session-memory
+bench-session-memory: stage ## The memory of sessions that have seen many flushes (FLUSHES=5000)
+	@test/tap.sh test/bench/session_memory.pl
+
 .PHONY: bench-flushes
 bench-flushes: stage ## Bytes of metadata for each flush, with one flush a second (FLUSHES=3600)
 	@test/tap.sh test/bench/flushes.pl

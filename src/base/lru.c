@@ -63,6 +63,7 @@ bf_lru_item_drop(BfLruItem *item)
 static void
 link_newest(BfLru *l, BfLruItem *item)
 {
+	item->is_used = true;
 	item->newer = NULL;
 	item->older = l->newest;
 	*(l->newest != NULL ? &l->newest->newer : &l->oldest) = item;
@@ -168,6 +169,21 @@ bf_lru_trim(BfLru *l)
 		newer = item->newer;
 		if (item->holds == 0)
 			bf_lru_evict(l, item);
+	}
+}
+
+void
+bf_lru_end_period(BfLru *l)
+{
+	BfLruItem *newer;
+
+	for (BfLruItem *item = l->oldest; item != NULL; item = newer)
+	{
+		newer = item->newer;
+		if (!item->is_used && item->holds == 0)
+			bf_lru_evict(l, item);
+		else
+			item->is_used = false;
 	}
 }
 

@@ -23,6 +23,7 @@ typedef struct BfLruItem
 	uint64_t hash;
 	size_t bytes; /* what it counts for */
 	int32_t holds;
+	bool is_used;							 /* in this period */
 	bool kept;								 /* else only those that hold it know it */
 	void (*release)(struct BfLruItem *item); /* of the cache, which may be gone by then */
 	struct BfLruItem *next;					 /* in the bucket */
@@ -65,6 +66,8 @@ extern BfLruItem *bf_lru_find(const BfLru *l, const char *path, const BfLruItem 
 extern void bf_lru_grow(BfLru *l, BfLruItem *item, size_t bytes);
 /* Takes out what nobody holds, from the oldest on, until the bytes fit; never the newest. */
 extern void bf_lru_trim(BfLru *l);
+/* Takes out what nobody has used since the last call, and nobody holds. */
+extern void bf_lru_end_period(BfLru *l);
 /* It stays until the arena is freed. */
 extern BfStatus bf_lru_hold(BfLruItem *item, BfArena *a, BfError *err) BF_MUST_CHECK;
 /* The same for holders without an arena, who let go by themselves. */

@@ -53,6 +53,16 @@ sub start_worker
 	return;
 }
 
+sub set_forward
+{
+	my ($self, $seconds) = @_;
+
+	open my $clock, '+<', $self->{file} or die "$self->{file}: $!\n";
+	syswrite $clock, pack('q', $self->{ahead} += $seconds);
+	close $clock or die "$self->{file}: $!\n";
+	return;
+}
+
 # Returns when the worker has done all that is due after so many seconds.
 sub pass_time
 {
@@ -60,9 +70,7 @@ sub pass_time
 	my $then = $self->sql("SELECT now() + interval '$seconds s'");
 	my $end = time + $PostgreSQL::Test::Utils::timeout_default;
 
-	open my $clock, '+<', $self->{file} or die "$self->{file}: $!\n";
-	syswrite $clock, pack('q', $self->{ahead} += $seconds);
-	close $clock or die "$self->{file}: $!\n";
+	$self->set_forward($seconds);
 	kill 'USR1', $self->{pid};
 	while ($self->sql("SELECT query_start >= '$then' AND state = 'idle' FROM $launcher") ne 't')
 	{

@@ -5,6 +5,7 @@
 #include <stddef.h>
 
 #include "base/lru.h"
+#include "base/map.h"
 #include "iceberg/plan/cache_internal.h"
 #include "iceberg/plan/internal.h"
 #include "io/identity.h"
@@ -19,7 +20,10 @@ typedef enum ItemKind
 struct BfiCacheItem
 {
 	BfLruItem item;
-	int64_t plan; /* the last that used it */
+	int64_t plan;	/* the last that used it */
+	uint64_t table; /* a hash of its table's directory */
+	int64_t named;	/* the last plan that found it named by its table's heads */
+	bool is_new;	/* it has come since its table's last new version */
 	ItemKind kind;
 	BfiManifestData data;
 	/* What the data was made with. */
@@ -42,7 +46,10 @@ struct BfIceCache
 	uint64_t seed;
 	size_t bytes_of_plan; /* of items that the current plan used */
 	int64_t plan;
+	bool has_new_list; /* the current plan has read one */
 	int64_t hits, misses, evicted;
+	BfIceFileGone gone; /* NULL = nobody is told */
+	void *gone_arg;
 };
 
 /* Indexes have arenas of their own. */
@@ -105,6 +112,20 @@ bf_ice_cache_clear(BfIceCache *c)
 }
 
 void
+bf_ice_cache_end_period(BfIceCache *c)
+{
+	bfi_cache_plan(c);
+	bf_lru_end_period(&c->lru);
+}
+
+void
+bf_ice_cache_watch(BfIceCache *c, BfIceFileGone gone, void *arg)
+{
+	c->gone = gone;
+	c->gone_arg = arg;
+}
+
+void
 bf_ice_cache_free(BfIceCache *c)
 {
 	const BfHost *host;
@@ -136,6 +157,7 @@ void
 bfi_cache_plan(BfIceCache *c)
 {
 	c->plan++;
+	c->has_new_list = false;
 	c->bytes_of_plan = 0;
 }
 
@@ -275,6 +297,16 @@ bfi_cache_find_mark(BfIceCache *c, const BfIceTable *t, const char *path)
 	return item != NULL;
 }
 
+/* Each user of a store has items of their own. */
+static uint64_t
+table_of(const BfIceCache *c, const BfIceTable *t)
+{
+	BfFileKey key;
+	const char *name = bf_file_key_name(t->location.store, t->location.found, &key);
+
+	return bf_hash(c->seed, name, strlen(name));
+}
+
 BfStatus
 bfi_cache_begin(BfIceCache *c, const BfIceTable *t, const char *path, BfiCacheItem **out,
 				BfError *err)
@@ -290,9 +322,12 @@ bfi_cache_begin(BfIceCache *c, const BfIceTable *t, const char *path, BfiCacheIt
 		return BF_OK;
 	status = bf_lru_item_new(l, "cached manifest", name, sizeof(BfiCacheItem),
 							 l->bytes_max - c->bytes_of_plan, &item, err);
-	if (status == BF_OK)
-		*out = (BfiCacheItem *) item;
-	return status == BF_ERR_LIMIT ? BF_OK : status;
+	if (status != BF_OK)
+		return status == BF_ERR_LIMIT ? BF_OK : status;
+	*out = (BfiCacheItem *) item;
+	(*out)->table = table_of(c, t);
+	(*out)->is_new = true;
+	return BF_OK;
 }
 
 BfArena *
@@ -406,6 +441,7 @@ bfi_cache_keep_manifest(BfIceCache *c, BfiCacheItem *item, const BfIceTable *t,
 void
 bfi_cache_keep_list(BfIceCache *c, BfiCacheItem *item, BfIceManifest *manifests, int32_t n)
 {
+	c->has_new_list = true;
 	item->kind = ITEM_LIST;
 	item->manifests = manifests;
 	item->n_manifests = n;
@@ -417,4 +453,125 @@ bfi_cache_keep_mark(BfIceCache *c, BfiCacheItem *item)
 {
 	item->kind = ITEM_MARK;
 	insert(c, item);
+}
+
+/* ---- a table's new version ---- */
+
+/* Returns NULL if the branch has no list in the cache. */
+static BfiCacheItem *
+list_of_head(BfIceCache *c, BfArena *work, const BfIceTable *t, const char *branch)
+{
+	const BfIceSnapshot *head = bf_ice_ref(t->metadata, branch);
+	const char *path;
+	BfError ignored;
+
+	if (head == NULL || head->manifest_list == NULL ||
+		bf_location_resolve(work, &t->location, head->manifest_list, &path, &ignored) != BF_OK)
+		return NULL;
+	return find(c, t, path, ITEM_LIST);
+}
+
+/* A manifest that the plan has pruned is named all the same. */
+static void
+mark_named(BfIceCache *c, BfArena *work, const BfIceTable *t, BfiCacheItem *list)
+{
+	const BfArenaMark mark = bf_arena_mark(work);
+
+	list->named = c->plan;
+	for (int32_t i = 0; i < list->n_manifests; i++, bf_arena_rewind(work, mark))
+	{
+		const char *path;
+		BfError ignored;
+		BfFileKey key;
+
+		if (bf_location_resolve(work, &t->location, list->manifests[i].path, &path, &ignored) !=
+			BF_OK)
+			continue;
+		path = bf_file_key_name(t->location.store, path, &key);
+		for (BfLruItem *item = NULL; (item = bf_lru_find(&c->lru, path, item)) != NULL;)
+			((BfiCacheItem *) item)->named = c->plan;
+	}
+}
+
+static bool
+stays(const BfIceCache *c, const BfiCacheItem *item)
+{
+	return item->plan == c->plan || item->named == c->plan;
+}
+
+/* A file that has left one manifest and is still in the table has come into a new one. */
+static BfStatus
+find_moved(const BfIceCache *c, uint64_t table, BfMap *moved, BfError *err)
+{
+	int64_t *ignored;
+
+	for (const BfLruItem *at = c->lru.oldest; at != NULL; at = at->newer)
+	{
+		const BfiCacheItem *item = (const BfiCacheItem *) at;
+
+		if (item->table == table && item->is_new && stays(c, item))
+			for (int32_t i = 0; i < item->data.n; i++)
+				BF_TRY(bf_map_put_number(moved, (int64_t) item->data.entries[i].path_hash, 0,
+										 &ignored, err));
+	}
+	return BF_OK;
+}
+
+static bool
+any_file_goes(const BfIceCache *c, uint64_t table)
+{
+	for (const BfLruItem *at = c->lru.oldest; at != NULL; at = at->newer)
+	{
+		const BfiCacheItem *item = (const BfiCacheItem *) at;
+
+		if (item->table == table && item->data.n > 0 && !stays(c, item))
+			return true;
+	}
+	return false;
+}
+
+static BfStatus
+drop_unnamed(BfIceCache *c, BfArena *work, const BfIceTable *t, BfError *err)
+{
+	const uint64_t table = table_of(c, t);
+	BfLruItem *newer;
+	BfMap moved;
+
+	bf_map_init(&moved, work, c->seed);
+	if (c->gone != NULL && any_file_goes(c, table))
+		BF_TRY(find_moved(c, table, &moved, err));
+	for (BfLruItem *at = c->lru.oldest; at != NULL; at = newer)
+	{
+		BfiCacheItem *item = (BfiCacheItem *) at;
+
+		newer = at->newer;
+		item->is_new &= item->table != table;
+		if (item->table != table || stays(c, item))
+			continue;
+		for (int32_t i = 0; c->gone != NULL && i < item->data.n; i++)
+			if (bf_map_find_number(&moved, (int64_t) item->data.entries[i].path_hash) == NULL)
+				c->gone(c->gone_arg, t->location.store, item->data.entries[i].path);
+		evict(c, item);
+	}
+	return BF_OK;
+}
+
+BfStatus
+bfi_cache_end_plan(BfIceCache *c, BfArena *work, const BfIceTable *t, BfError *err)
+{
+	BfiCacheItem *main, *branch;
+
+	if (!c->has_new_list)
+		return BF_OK;
+	main = list_of_head(c, work, t, BF_ICE_BRANCH_MAIN);
+	branch = list_of_head(c, work, t, BF_ICE_BRANCH_BIFANG);
+	/* Without main's list, nothing tells which of the table's manifests are named. */
+	if ((main == NULL && bf_ice_ref(t->metadata, BF_ICE_BRANCH_MAIN) != NULL) ||
+		!((main != NULL && main->is_new) || (branch != NULL && branch->is_new)))
+		return BF_OK;
+	if (main != NULL)
+		mark_named(c, work, t, main);
+	if (branch != NULL)
+		mark_named(c, work, t, branch);
+	return drop_unnamed(c, work, t, err);
 }

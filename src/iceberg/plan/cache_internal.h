@@ -43,6 +43,11 @@ extern uint64_t bfi_cache_seed(const BfIceCache *c);
 /* A new plan: items that it uses stay until the next one. */
 extern void bfi_cache_plan(BfIceCache *c);
 
+/* Ends a plan that has succeeded. If it has read the list of a branch's head for the first time,
+ * the table's items go that neither the plan has used nor the heads name. */
+extern BfStatus
+bfi_cache_end_plan(BfIceCache *c, BfArena *work, const BfIceTable *t, BfError *err) BF_MUST_CHECK;
+
 /* NULL = not there. */
 extern BfiManifestData *bfi_cache_find_manifest(BfIceCache *c, const BfIceTable *t,
 												const BfIceManifest *m, const char *path);

@@ -705,6 +705,8 @@ plan_scan(BfArena *a, const BfIceTable *t, const BfIceScan *scan, bool subtract,
 		BF_FAIL(err, BF_ERR_NOMEM, "out of memory");
 	bf_map_init(&b.found.paths, b.work, b.entries.seed);
 	status = build_plan(&b, subtract, plan, err);
+	if (status == BF_OK && scan->cache != NULL)
+		status = bfi_cache_end_plan(scan->cache, b.work, t, err);
 	bf_arena_free(b.work);
 	if (status != BF_OK)
 		return bf_error_object(err, t->metadata_path);

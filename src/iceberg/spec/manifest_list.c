@@ -5,13 +5,55 @@
 
 /* Copies at most this deep; a partition summary is an array of records of scalars. */
 #define COPY_DEPTH_MAX 8
+#define SHAPES_MAX 64
+#define READER_BYTES_MAX ((size_t) 1 << 30)
 
-/* A deep copy, so that the record's arena can be reset. Schemas are shared with the reader. */
+/* Copies of the reader's schemas, with what it takes to look at a value: its type, and the ids and
+ * names of a record's fields. */
+typedef struct Shapes
+{
+	int32_t n;
+	const BfAvroSchema *read[SHAPES_MAX];
+	BfAvroSchema *copy[SHAPES_MAX];
+} Shapes;
+
 static BfStatus
-copy_value(BfArena *a, const BfAvroValue *from, int depth, BfAvroValue *to, BfError *err)
+copy_shape(BfArena *a, Shapes *shapes, const BfAvroSchema *from, const BfAvroSchema **out,
+		   BfError *err)
+{
+	const int32_t n_fields = from->type == BF_AVRO_RECORD ? from->n_children : 0;
+	BfAvroSchema *to;
+
+	for (int32_t i = 0; i < shapes->n; i++)
+		if (shapes->read[i] == from)
+		{
+			*out = shapes->copy[i];
+			return BF_OK;
+		}
+	BF_DATA(err, shapes->n < SHAPES_MAX, -1, "partitions: a summary has too many fields");
+	BF_NEW(a, to, 1, err);
+	*to =
+		(BfAvroSchema){.type = from->type, .fixed_size = from->fixed_size, .n_children = n_fields};
+	BF_NEW(a, to->field_ids, n_fields, err);
+	BF_NEW(a, to->field_names, n_fields, err);
+	for (int32_t i = 0; i < n_fields; i++)
+	{
+		to->field_ids[i] = from->field_ids[i];
+		BF_TRY_PTR(a, to->field_names[i], bf_arena_strdup(a, from->field_names[i]), err);
+	}
+	shapes->read[shapes->n] = from;
+	*out = shapes->copy[shapes->n++] = to;
+	return BF_OK;
+}
+
+/* A deep copy, which outlives the record and the reader. */
+static BfStatus
+copy_value(BfArena *a, Shapes *shapes, const BfAvroValue *from, int depth, BfAvroValue *to,
+		   BfError *err)
 {
 	BF_ASSERT(depth >= 0 && depth <= COPY_DEPTH_MAX);
 	*to = *from;
+	BF_TRY(copy_shape(a, shapes, from->schema, &to->schema, err));
 	switch (from->schema->type)
 	{
 		case BF_AVRO_BYTES:
@@ -22,7 +64,8 @@ copy_value(BfArena *a, const BfAvroValue *from, int depth, BfAvroValue *to, BfEr
 			BF_DATA(err, depth < COPY_DEPTH_MAX, -1, "partitions: nested too deep");
 			BF_NEW(a, to->u.list.items, from->u.list.n, err);
 			for (int32_t i = 0; i < from->u.list.n; i++)
-				BF_TRY(copy_value(a, &from->u.list.items[i], depth + 1, &to->u.list.items[i], err));
+				BF_TRY(copy_value(a, shapes, &from->u.list.items[i], depth + 1,
+								  &to->u.list.items[i], err));
 			return BF_OK;
 		case BF_AVRO_MAP: BF_FAIL(err, BF_ERR_CORRUPT, "partitions: a map is not expected");
 		default: return BF_OK;
@@ -40,7 +83,7 @@ schema_has(const BfAvroSchema *record, int32_t id, const char *name)
 }
 
 static BfStatus
-list_entry(BfArena *a, const BfAvroValue *record, BfIceManifest *m, BfError *err)
+list_entry(BfArena *a, Shapes *shapes, const BfAvroValue *record, BfIceManifest *m, BfError *err)
 {
 	static const int64_t zero = 0, unknown = -1;
 	const BfAvroValue *partitions = bf_avro_field(record, 507, "partitions");
@@ -87,7 +130,7 @@ list_entry(BfArena *a, const BfAvroValue *record, BfIceManifest *m, BfError *err
 		BfAvroValue *copy;
 
 		BF_NEW(a, copy, 1, err);
-		BF_TRY(copy_value(a, partitions, 0, copy, err));
+		BF_TRY(copy_value(a, shapes, partitions, 0, copy, err));
 		m->partitions = copy;
 	}
 	return BF_OK;
@@ -120,14 +163,17 @@ list_room(BfArena *a, ManifestList *list, BfError *err)
 	return BF_OK;
 }
 
-/* The reader lives in `a`: the summaries that are kept point to its schema. */
+/* Only the list goes into `a`, which may be a cache's. The reader lives in `work`. */
 static BfStatus
-read_list(BfArena *a, BfArena *row, BfSource *source, ManifestList *list, BfError *err)
+read_list(BfArena *a, BfArena *work, BfSource *source, ManifestList *list, BfError *err)
 {
+	Shapes shapes = {0};
+	BfArena *row;
 	BfAvroReader *reader;
 	const BfAvroValue *record;
 
-	BF_TRY(bf_avro_open(a, source, &reader, err));
+	BF_TRY(bf_arena_child(work, "manifest list record", BF_ICE_RECORD_BYTES_MAX, &row, err));
+	BF_TRY(bf_avro_open(work, source, &reader, err));
 	BF_DATA(err, bf_avro_reader_schema(reader)->type == BF_AVRO_RECORD, -1,
 			"a manifest list is made of records");
 	bf_avro_mark_opaque(reader, 503);
@@ -139,7 +185,7 @@ read_list(BfArena *a, BfArena *row, BfSource *source, ManifestList *list, BfErro
 		if (record == NULL)
 			return BF_OK;
 		BF_TRY(list_room(a, list, err));
-		if (list_entry(a, record, &list->items[list->n], err) != BF_OK)
+		if (list_entry(a, &shapes, record, &list->items[list->n], err) != BF_OK)
 			return bfi_record_name(list->n + 1, err);
 		BF_ASSERT(list->items[list->n].spec_id >= 0 && list->items[list->n].added_files >= -1);
 		list->n++;
@@ -150,13 +196,13 @@ BfStatus
 bfi_manifest_list_read(BfArena *a, BfSource *source, BfIceManifest **out, int32_t *n, BfError *err)
 {
 	ManifestList list = {NULL, 0, 0};
-	BfArena *row = bf_arena_new(bf_arena_host(a), "manifest list record", BF_ICE_RECORD_BYTES_MAX);
+	BfArena *work = bf_arena_new(bf_arena_host(a), "manifest list reader", READER_BYTES_MAX);
 	BfStatus status;
 
-	if (row == NULL)
+	if (work == NULL)
 		BF_FAIL(err, BF_ERR_NOMEM, "out of memory");
-	status = read_list(a, row, source, &list, err);
-	bf_arena_free(row);
+	status = read_list(a, work, source, &list, err);
+	bf_arena_free(work);
 	if (status != BF_OK)
 		return bf_error_object(err, bf_source_name(source));
 	*out = list.items;
@@ -168,12 +214,16 @@ BfStatus
 bf_ice_read_manifest_list(BfArena *a, BfFileRef ref, BfIoCounters *io, BfIceManifest **out,
 						  int32_t *n, BfError *err)
 {
+	BfArena *work = bf_arena_new(bf_arena_host(a), "manifest list file", READER_BYTES_MAX);
 	BfSource *source;
 	BfStatus status;
 
-	BF_TRY(bf_source_open_file(a, ref, io, &source, err));
-	status = bfi_manifest_list_read(a, source, out, n, err);
-	bf_source_close(source);
+	if (work == NULL)
+		BF_FAIL(err, BF_ERR_NOMEM, "out of memory");
+	status = bf_source_open_file(work, ref, io, &source, err);
+	if (status == BF_OK)
+		status = bfi_manifest_list_read(a, source, out, n, err);
+	bf_arena_free(work);
 	return status;
 }
 

@@ -3,12 +3,14 @@
  */
 #include "pg/catalog/cache.h"
 
+#include "access/xact.h"
 #include "postmaster/bgworker.h"
 
 #include "base/lru.h"
 #include "iceberg/plan/cache.h"
 #include "iceberg/plan/table_cache.h"
 #include "pg/server/cache.h"
+#include "pg/server/cache_memory.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
@@ -18,6 +20,7 @@
 #define TABLES_KB_MIN (16 * 1024)
 /* A maintenance worker comes back to little of what it has read, and has several colleagues. */
 #define WORKER_SHARES 4
+#define UNUSED_US USECS_PER_HOUR
 #define SCHEMA_BYTES_MAX ((size_t) 16 * 1024 * 1024)
 
 /* The process's caches, each with the size that it was made for. With 0 there is no cache. */
@@ -45,14 +48,33 @@ bytes_allowed(int setting_kb)
 	return (size_t) setting_kb * 1024 / (is_maintenance_worker() ? WORKER_SHARES : 1);
 }
 
+/* No new version tells of a table that was dropped. It goes with all else that is no longer used.
+ */
+static void
+forget_unused(BfLru *tables)
+{
+	static TimestampTz period_began;
+	const TimestampTz now = GetCurrentStatementStartTimestamp();
+
+	if (now - period_began < UNUSED_US)
+		return;
+	period_began = now;
+	bf_lru_end_period(tables);
+	if (caches.manifests != NULL)
+		bf_ice_cache_end_period(caches.manifests);
+	if (caches.footers != NULL)
+		bf_footer_cache_end_period(caches.footers);
+}
+
 static BfLru *
 lakes(void)
 {
 	static BfLru lru;
 
 	if (lru.host == NULL)
-		bf_lru_init(&lru, bifang_host(), 0, NULL);
+		bf_lru_init(&lru, bifang_cache_host(BIFANG_CACHE_METADATA), 0, NULL);
 	lru.bytes_max = bytes_allowed(Max(bifang_metadata_cache_kb, TABLES_KB_MIN));
+	forget_unused(&lru);
 	return &lru;
 }
 
@@ -111,8 +133,17 @@ bifang_ledger_schemas(void)
 	static BfLedgerSchemas known;
 
 	if (known.lru.host == NULL)
-		bf_ledger_schemas_init(&known, bifang_host(), SCHEMA_BYTES_MAX);
+		bf_ledger_schemas_init(&known, bifang_cache_host(BIFANG_CACHE_OTHER), SCHEMA_BYTES_MAX);
 	return bifang_metadata_cache_kb > 0 ? &known : NULL;
+}
+
+static void
+forget_file(void *arg, const BfStore *store, const char *path)
+{
+	const ScanCaches *c = arg;
+
+	if (c->footers != NULL)
+		bf_footer_cache_forget(c->footers, store, path);
 }
 
 /* Sets c->manifests. A cache of another size is made anew. */
@@ -126,6 +157,8 @@ size_manifest_cache(ScanCaches *c, const BfHost *h, size_t bytes, BfError *err)
 	}
 	if (c->manifests == NULL && bytes > 0)
 		BF_TRY(bf_ice_cache_new(h, bytes, &c->manifests, err));
+	if (c->manifests != NULL)
+		bf_ice_cache_watch(c->manifests, forget_file, c);
 	c->manifest_bytes = bytes;
 	return BF_OK;
 }
@@ -133,7 +166,7 @@ size_manifest_cache(ScanCaches *c, const BfHost *h, size_t bytes, BfError *err)
 BfIceCache *
 bifang_manifest_cache(void)
 {
-	BIFANG_CALL(size_manifest_cache, &caches, bifang_host(),
+	BIFANG_CALL(size_manifest_cache, &caches, bifang_cache_host(BIFANG_CACHE_MANIFESTS),
 				bytes_allowed(bifang_metadata_cache_kb));
 	return caches.manifests;
 }
@@ -152,7 +185,7 @@ size_pages(ScanCaches *c, const BfHost *h, size_t bytes, BfError *err)
 static BfStatus
 size_footer_cache(ScanCaches *c, const BfHost *h, size_t bytes, size_t page_bytes, BfError *err)
 {
-	BF_TRY(size_pages(c, h, page_bytes, err));
+	BF_TRY(size_pages(c, bifang_cache_host(BIFANG_CACHE_PAGES), page_bytes, err));
 	if (c->footers != NULL && c->footer_bytes != bytes)
 	{
 		bf_footer_cache_free(c->footers);
@@ -169,8 +202,8 @@ size_footer_cache(ScanCaches *c, const BfHost *h, size_t bytes, size_t page_byte
 BfFooterCache *
 bifang_footer_cache(void)
 {
-	BIFANG_CALL(size_footer_cache, &caches, bifang_host(), bytes_allowed(bifang_footer_cache_kb),
-				bytes_allowed(bifang_page_cache_kb));
+	BIFANG_CALL(size_footer_cache, &caches, bifang_cache_host(BIFANG_CACHE_FOOTERS),
+				bytes_allowed(bifang_footer_cache_kb), bytes_allowed(bifang_page_cache_kb));
 	return caches.footers;
 }
 

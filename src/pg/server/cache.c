@@ -14,6 +14,7 @@
 #include "access/table.h"
 #include "access/xact.h"
 #include "catalog/pg_depend.h"
+#include "pg/server/cache_memory.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
@@ -83,7 +84,7 @@ bifang_cache_put(BifangCache *cache, const char *key, uint64 version, void *valu
 	if (cache->lru == NULL)
 	{
 		cache->lru = MemoryContextAlloc(TopMemoryContext, sizeof *cache->lru);
-		bf_lru_init(cache->lru, bifang_host(), SIZE_MAX, NULL);
+		bf_lru_init(cache->lru, bifang_cache_host(BIFANG_CACHE_OTHER), SIZE_MAX, NULL);
 	}
 	if (entry != NULL || cache->lru->n >= cache->entries_max)
 		bf_lru_evict(cache->lru, entry != NULL ? &entry->item : cache->lru->oldest);

@@ -19,6 +19,7 @@ struct BfFooterCache
 {
 	BfLru lru;
 	BfPageCache *pages; /* borrowed; NULL: none */
+	bool has_forgotten; /* `pages` may have pages of files whose footers were dropped */
 };
 
 BfStatus
@@ -30,6 +31,7 @@ bf_footer_cache_new(const BfHost *host, size_t bytes_max, BfFooterCache **out, B
 		BF_FAIL(err, BF_ERR_NOMEM, "out of memory");
 	bf_lru_init(&c->lru, host, bytes_max, NULL);
 	c->pages = NULL;
+	c->has_forgotten = false;
 	*out = c;
 	return BF_OK;
 }
@@ -56,6 +58,25 @@ void
 bf_footer_cache_keep_pages(BfFooterCache *c, BfPageCache *pages)
 {
 	c->pages = pages;
+}
+
+void
+bf_footer_cache_forget(BfFooterCache *c, const BfStore *store, const char *path)
+{
+	BfFileKey key;
+	BfLruItem *item = bf_lru_find(&c->lru, bf_file_key_name(store, path, &key), NULL);
+
+	if (item == NULL)
+		return;
+	bf_lru_evict(&c->lru, item);
+	c->has_forgotten = true;
+}
+
+void
+bf_footer_cache_end_period(BfFooterCache *c)
+{
+	bf_lru_end_period(&c->lru);
+	c->has_forgotten = true;
 }
 
 /* The footer over the caller's source, kept as long as the caller's arena. */
@@ -145,6 +166,9 @@ bf_footer_open(BfFooterCache *c, BfArena *a, BfFileRef ref, BfIoCounters *io, Bf
 		return bf_parquet_open(a, source, NULL, out, err);
 	}
 	l = &c->lru;
+	if (c->has_forgotten && c->pages != NULL)
+		bf_page_cache_keep_only(c->pages, l);
+	c->has_forgotten = false;
 	BF_TRY(bf_file_key(l->host, ref, &before, err));
 	BF_TRY(bf_source_open_file(a, ref, io, &source, err));
 	BF_TRY(bf_file_key(l->host, ref, &after, err));

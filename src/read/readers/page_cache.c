@@ -83,6 +83,19 @@ bf_page_cache_bytes(const BfPageCache *c)
 	return c->lru.bytes;
 }
 
+void
+bf_page_cache_keep_only(BfPageCache *c, const BfLru *files)
+{
+	BfLruItem *newer;
+
+	for (BfLruItem *item = c->lru.oldest; item != NULL; item = newer)
+	{
+		newer = item->newer;
+		if (bf_lru_find(files, ((const Page *) item)->path, NULL) == NULL)
+			bf_lru_evict(&c->lru, item);
+	}
+}
+
 /* ---- pages of a file ---- */
 
 static void

@@ -11,6 +11,7 @@
 #ifndef BF_READ_READERS_PAGE_CACHE_H
 #define BF_READ_READERS_PAGE_CACHE_H
 
+#include "base/lru.h"
 #include "parquet/parquet.h"
 
 typedef struct BfPageCache BfPageCache;
@@ -23,6 +24,8 @@ extern void bf_page_cache_free(BfPageCache *c);
 /* From now on; what is too much goes. */
 extern void bf_page_cache_limit(BfPageCache *c, size_t bytes_max);
 extern size_t bf_page_cache_bytes(const BfPageCache *c);
+/* Drops the pages of the files whose paths `files` lacks. */
+extern void bf_page_cache_keep_only(BfPageCache *c, const BfLru *files);
 
 /* The file that has this path and identity looks for its pages in the cache and leaves them there,
  * as long as the arena. */

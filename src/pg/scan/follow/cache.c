@@ -11,6 +11,7 @@
 #include "base/map.h"
 #include "pg/catalog/changes/changes.h"
 #include "pg/server/cache.h"
+#include "pg/server/cache_memory.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
@@ -33,7 +34,7 @@ static BifangFollowed
 copy_result(const BifangFollowed *from)
 {
 	BifangFollowed to = {.conflict = from->conflict != NULL ? pstrdup(from->conflict) : NULL};
-	BfArena *a = bifang_arena(CurrentMemoryContext, "followed rows", BIFANG_ARENA_MAX_METADATA);
+	BfArena *a = bifang_cache_arena(BIFANG_CACHE_DELETES, CurrentMemoryContext, "followed rows");
 
 	bifang_foreach (const BifangTouched, old, from->places)
 	{

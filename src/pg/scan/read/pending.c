@@ -27,6 +27,7 @@
 #include "base/sort.h"
 #include "pg/catalog/changes/deleted.h"
 #include "pg/server/cache.h"
+#include "pg/server/cache_memory.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
@@ -94,7 +95,7 @@ new_table(int64 table_id, const char *metadata_path)
 
 	*t = (Table){.id = table_id,
 				 .metadata_path = MemoryContextStrdup(cxt, metadata_path),
-				 .arena = bifang_arena(cxt, "deleted rows", BIFANG_ARENA_MAX_METADATA)};
+				 .arena = bifang_cache_arena(BIFANG_CACHE_DELETES, cxt, "deleted rows")};
 	return t;
 }
 

@@ -12,6 +12,7 @@
 #include "pg/scan/read/taken.h"
 #include "pg/scan/follow/follow.h"
 #include "pg/server/cache.h"
+#include "pg/server/cache_memory.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/shared.h"
@@ -161,7 +162,7 @@ new_cache(const BifangKeyIndex *x, const BifangKeyState *state)
 	*c = (Cache){.format = x->key.format,
 				 .generation = state->generation,
 				 .metadata_path = MemoryContextStrdup(cxt, x->lake->table->metadata_path),
-				 .arena = bifang_arena(cxt, "deleted rows", BIFANG_ARENA_MAX_METADATA)};
+				 .arena = bifang_cache_arena(BIFANG_CACHE_DELETES, cxt, "deleted rows")};
 	bf_map_init(&c->deleted, c->arena, 0);
 	bf_map_init(&c->unindexed, c->arena, 0);
 	BIFANG_CALL(bf_ice_ledger_deletes, c->arena, x->lake->table->metadata, NULL, &c->vectors);

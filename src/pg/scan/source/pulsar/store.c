@@ -5,6 +5,7 @@
 
 #include "pg/catalog/store/access.h"
 #include "pg/scan/source/location.h"
+#include "pg/server/cache_memory.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -18,7 +19,7 @@ scanned_logs(void)
 	static BfLru lru;
 
 	if (lru.host == NULL)
-		bf_lru_init(&lru, bifang_host(), SCANNED_BYTES_MAX, NULL);
+		bf_lru_init(&lru, bifang_cache_host(BIFANG_CACHE_OTHER), SCANNED_BYTES_MAX, NULL);
 	return &lru;
 }
 
