@@ -140,14 +140,15 @@ find_row(const BifangOptions *o, Snapshot snap, BifangLakeTable *row)
 }
 
 /* What out->row names. */
-/* Each commit to a table that states an age of snapshots expires some. */
+/* Each commit to a table that states an age of snapshots expires some. Nobody commits in
+ * parallel mode, where the latest rows cannot be read. */
 static const BfIceTable *
 with_hold(MemoryContext cxt, const BfIceTable *t, int64 table_id)
 {
 	BfIceExpiry rule;
 	BfIceTable *held;
 
-	if (!bf_ice_expiry(t->metadata, &rule))
+	if (!bf_ice_expiry(t->metadata, &rule) || IsInParallelMode())
 		return t;
 	held = MemoryContextAlloc(cxt, sizeof *held);
 	*held = *t;

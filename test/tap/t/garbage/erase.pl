@@ -10,7 +10,7 @@ use Peer qw(open_session said);
 
 my ($first, $second) = map { PostgreSQL::Test::Utils::tempdir() } 1, 2;
 my $node = new_lake('erase', options => "warehouse '$first'", fsync => 'off', client_min_messages => 'warning', log_statement => 'none',
-	dynamic_shared_memory_type => 'mmap', 'bifang.shared_page_cache' => '4MB');
+	init => [ allows_streaming => 1 ], dynamic_shared_memory_type => 'mmap', 'bifang.shared_page_cache' => '4MB');
 my $waits = q{SELECT count(*) = 1 FROM pg_stat_activity WHERE query LIKE 'CALL bifang.erase%' AND wait_event_type IN ('Lock', 'Extension')};
 
 sub sql { my ($sql) = @_; return $node->safe_psql('postgres', $sql); }
@@ -114,6 +114,21 @@ is(sql(q{DELETE FROM cached WHERE id = 90; CALL bifang.erase('cached'); SELECT c
 make(moved => 70);
 complaints("ALTER SERVER lake OPTIONS (SET warehouse '$second'); SELECT bifang.move_to_warehouse('moved')");
 is(sql(q{DELETE FROM moved WHERE id = 70; CALL bifang.erase('moved'); SELECT id FROM moved}) . copies(70), 710, 'the former warehouse loses the row too');
+
+is(sql(q{CREATE TABLE brief (s bytea) USING bifang; INSERT INTO brief VALUES (sha256('75')); DELETE FROM brief; CALL bifang.erase('brief'); TABLE brief}) . copies(75),
+	0, 'a table may lose its only row before any flush');
+
+make(replayed => 76, 'WITH (primary_key = s)');
+$node->backup('copy');
+my $standby = PostgreSQL::Test::Cluster->new('standby');
+$standby->init_from_backup($node, 'copy', has_streaming => 1);
+$standby->start;
+ok(copies(76, $standby->data_dir . '/base/5'), "a standby's tables have a value");
+sql(q{DELETE FROM replayed WHERE id = 76; CALL bifang.erase('replayed')});
+$node->wait_for_catchup($standby);
+like((outcome($standby, q{TABLE replayed; CALL bifang.erase('replayed')}))[2], qr/read-only/x, 'it cannot erase');
+$standby->stop;
+is(copies(76, $standby->data_dir . '/base/5'), 0, 'but replays the erasure');
 
 # ---- refusals
 
