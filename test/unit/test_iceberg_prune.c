@@ -661,7 +661,9 @@ make_entries(const Data *d, BfIceCache *cache)
 	BfiCacheItem *item;
 	BfiManifestData *data;
 
-	if (bfi_cache_begin(cache, &(BfIceTable){0}, "m", &item, &test_err) != BF_OK || item == NULL)
+	if (bfi_cache_begin(cache, &(BfIceTable){.location.found = "t"}, "m", &item, &test_err) !=
+			BF_OK ||
+		item == NULL)
 		return NULL;
 	data = bfi_cache_data(item);
 	data->n = INDEXED;
