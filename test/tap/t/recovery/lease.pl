@@ -166,6 +166,7 @@ for my $name (qw(recovered_twin twin))
 }
 
 # Nobody can tell the clone of a stopped server's disk from a restart.
+sql($owner, q{CREATE TABLE managed USING bifang AS SELECT 1 AS i; SELECT bifang.flush('managed')});
 $owner->stop;
 $owner->backup_fs_cold('cold');
 my $early = PostgreSQL::Test::Cluster->new('early_twin');
@@ -177,11 +178,13 @@ sleep 0.05 while beats() eq $beats;
 $owner->start;
 ok(comes_to($owner, 'copy'), 'a clone of the disk that starts first keeps the lease');
 ok(is_contested($early), '... but has an alert');
-sql($early, 'SET bifang.garbage_grace = 0; DROP TABLE t;' . 'SELECT bifang.remove_garbage();' x 3);
+my @files = glob "$warehouse/public/managed/{data,metadata}/*";
+sql($early, 'SET bifang.garbage_grace = 0; DROP TABLE managed;' . 'SELECT bifang.remove_garbage();' x 3);
 sql($early, 'UPDATE bifang.lease SET error = NULL; SET bifang.garbage_grace = 0;' . 'SELECT bifang.remove_garbage();' x 3);
 $early->stop;
 $owner->restart;
-is_whole($owner, q{... and deletes none of the original's files});
+is(scalar(grep { -e } @files), @files || 'some', q{... and deletes none of the original's files});
+is_whole($owner, '... which has its rows');
 sql($owner, 'SELECT bifang.adopt()');
 write_rows($owner, 45);
 is(is_flushed_in_copy($owner) . problem($owner), 'f', 'the original ends the contest with bifang.adopt()');
