@@ -74,6 +74,7 @@ struct BfKafkaClient
 	rd_kafka_topic_t *topic; /* the one last used */
 	BfiKafkaQuestion question;
 	BfiKafkaGate gate;
+	bool has_hooks; /* the library has called on_new() */
 	bool broken;
 	int32_t n_files;				/* descriptors that were reserved for its brokers */
 	bool answered;					/* a broker has, ever */

@@ -256,6 +256,7 @@ on_new(rd_kafka_t *handle, const rd_kafka_conf_t *conf, void *arg, char *why, si
 	BfKafkaClient *c = arg;
 
 	(void) conf, (void) why, (void) room;
+	c->has_hooks = true;
 	if (bfi_kafka_needs_gate(c->rd))
 		bfi_kafka_gate_install(&c->gate, c->rd, handle);
 	return c->rd->on_response(handle, "bifang", on_response, c);
@@ -459,7 +460,10 @@ make_client(const BfNetHost *net, BfArena *a, const BfKafkaSettings *settings, B
 		bf_net_unreachable(err, "no client of the brokers can be made: %s",
 						   without_secrets(c, why));
 	}
-	c->rd->conf_destroy(conf);
+	/* If the library fails after on_new(), it has freed the hooks but left them in `conf`. Those
+	 * few kilobytes cannot be freed any more. */
+	if (!c->has_hooks)
+		c->rd->conf_destroy(conf);
 	return err->code;
 }
 

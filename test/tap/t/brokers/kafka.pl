@@ -185,6 +185,8 @@ like(sql('TABLE again'), qr/needs a user mapping/, 'SASL needs a login');
 sql(q{CREATE USER MAPPING FOR postgres SERVER k OPTIONS (broker_user 'me', broker_password 'mechanism')});
 like(sql('TABLE again'), qr/^42501: .*refuse the login: \(text that has a password in it is left out\)/, 'no error tells a password');
 sql(q{ALTER SERVER k OPTIONS (DROP broker_protocol)});
+like(sql(q{BEGIN; ALTER SERVER k OPTIONS (ADD broker_protocol 'ssl', ADD broker_sslrootcert '/nonexistent'); TABLE again; ROLLBACK}),
+	qr/^08006: .*no client of the brokers can be made/, 'a client that the library cannot make');
 
 is(sql('SELECT count(*) FROM again; SELECT threads_left()'), "100\n0", 'the session has gone on');
 $session->quit;
