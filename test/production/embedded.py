@@ -91,9 +91,10 @@ def recover(site, pair):
     pair.await_writes()
     pair.writer.end()
     primary.run("pgbackrest --stanza=shop check")
+    # Patroni's configuration names files in the data directory, so only the databases go.
     for node in pair.standby, primary:
         node.stop()
-        shutil.rmtree(node.data)
+        shutil.rmtree(node.data / "base")
 
     spare = Server(site, "spare")
     site.dice.shuffle(moments)

@@ -148,12 +148,13 @@ sub build_forget
 	return $dir;
 }
 
-# The directory that forget.c watches: `files` beside the data directory if the test has made that, or else that of the live ledgers.
+# The directory that forget.c watches. It is that of the live ledgers, until a call names another one.
 sub watched_directory
 {
-	my ($node) = @_;
+	my ($node, $dir) = @_;
 
-	return -d $node->basedir . '/files' ? $node->basedir . '/files' : $node->data_dir . '/bifang';
+	$node->{watched} = $dir if defined $dir;
+	return $node->{watched} // $node->data_dir . '/bifang';
 }
 
 # Starts a server with forget.c between it and its system calls; nobody else gets it.

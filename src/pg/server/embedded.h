@@ -67,6 +67,8 @@ extern bool bifang_embedded_store_as(const char *from, const char *path);
 extern void bifang_embedded_fill_all(const char *dir);
 /* Returns an unused directory for a table. */
 extern char *bifang_embedded_new_directory(void);
+/* Removes the cached files below a directory that have rows, so that they are written again. */
+extern void bifang_embedded_discard(const char *dir);
 /* Removes the cached files that have no rows. Only for a standby, where no transaction writes. */
 extern void bifang_embedded_prune(void);
 

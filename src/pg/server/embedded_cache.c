@@ -145,6 +145,23 @@ bifang_embedded_new_directory(void)
 	}
 }
 
+static void
+evict(const char *path)
+{
+	if (unlink(path) != 0 && errno != ENOENT)
+		ereport(ERROR,
+				(errcode_for_file_access(), errmsg("could not remove file \"%s\": %m", path)));
+}
+
+void
+bifang_embedded_discard(const char *dir)
+{
+	char *path = NULL;
+
+	while (bifang_is_embedded(dir) && (path = bifang_embedded_next_stored(dir, path)) != NULL)
+		evict(path);
+}
+
 /* A file that is being filled has no rows either. Its writer begins again. */
 void
 bifang_embedded_prune(void)
@@ -153,9 +170,7 @@ bifang_embedded_prune(void)
 	{
 		if (bifang_embedded_is_stored(path) || !RecoveryInProgress())
 			continue;
-		if (unlink(path) != 0 && errno != ENOENT)
-			ereport(ERROR,
-					(errcode_for_file_access(), errmsg("could not remove file \"%s\": %m", path)));
+		evict(path);
 		do
 			get_parent_directory(path);
 		while (bf_path_is_below(bifang_embedded_root(), path) && rmdir(path) == 0);

@@ -94,8 +94,7 @@ hint(const BfError *err)
 		return errhint("After pg_upgrade, copy the directory \"bifang\" from the old data "
 					   "directory, and call bifang.adopt() in each database.");
 	if (err->code == BF_ERR_CORRUPT && bifang_is_embedded(err->object))
-		return errhint("The file is a cached copy. If you remove it, it is written again from the "
-					   "database.");
+		return errhint("The file is a cached copy. bifang.repair() writes it again.");
 	if (err->code == BF_ERR_NOTFOUND && err->object[0] == '/' && RecoveryInProgress() &&
 		!bifang_is_embedded(err->object))
 		return errhint("Files are not in WAL. A standby reads a lake table where it shares the "

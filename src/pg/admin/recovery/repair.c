@@ -29,14 +29,17 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/key/entries.h"
 #include "pg/catalog/log/tail.h"
+#include "pg/ddl/tables/names.h"
 #include "pg/maintain/lake.h"
 #include "pg/admin/recovery/lost_files.h"
 #include "pg/admin/recovery/private_files.h"
 #include "pg/scan/read/stored_rows.h"
+#include "pg/server/embedded.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
+#include "pg/server/storage/listing.h"
 #include "lake/write/file_names.h"
 
 PG_FUNCTION_INFO_V1(bifang_repair);
@@ -209,6 +212,19 @@ repair_ledger(Repair *r, const BifangLedger *seen)
 	bifang_scratch_end(scratch);
 }
 
+/* A damaged file of the embedded warehouse is only a copy, and none of its rows must be given up.
+ */
+static void
+discard_cached_files(Oid relid)
+{
+	BifangLakeTable row;
+	BifangOptions o;
+
+	bifang_table_check_owner(relid);
+	if (bifang_find_bound(relid, &o, &row))
+		bifang_embedded_discard(bifang_table_directory(row.metadata_location));
+}
+
 Datum
 bifang_repair(PG_FUNCTION_ARGS)
 {
@@ -220,6 +236,7 @@ bifang_repair(PG_FUNCTION_ARGS)
 
 	InitMaterializedSRF(fcinfo, 0);
 	r.rsinfo = (ReturnSetInfo *) fcinfo->resultinfo;
+	discard_cached_files(relid);
 	(void) bifang_table_begin_work(relid, "bifang.repair()");
 	bifang_repair_private_files(relid);
 	lost = bifang_repair_lost_files(relid);

@@ -13,7 +13,7 @@ rows_in_files();
 my $dir = build_forget();
 my $log = "$dir/calls";
 my $node = PostgreSQL::Test::Cluster->new('durable');
-my $root = $node->basedir . '/files';
+my $root = watched_directory($node, $node->basedir . '/files');
 
 mkdir $root or die "$root: $!";
 $node->init;

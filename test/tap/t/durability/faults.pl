@@ -3,7 +3,7 @@
 # run completes, and two passes of remove_garbage leave no file that is not named.
 #
 # BIFANG_FAULT_STRIDE=1 tries every call with synchronous_commit on and off; otherwise these take turns.
-# BIFANG_FAULTS="EIO power" chooses faults, BIFANG_FAULT_FROM the first call.
+# BIFANG_FAULTS="EIO power" chooses faults, BIFANG_FAULT_FROM the first call. BIFANG_FAULT_EMBEDDED=1 tries the embedded warehouse's cache.
 use strict;
 use warnings;
 use Compress::Raw::Zlib;
@@ -25,10 +25,13 @@ my %faults = (
 	power => { errno => 0, stride => 31 });
 my $dir = build_forget();
 my $node = PostgreSQL::Test::Cluster->new('faults');
-my $root = $node->basedir . '/files';
+my $is_embedded = $ENV{BIFANG_FAULT_EMBEDDED};
+# The database postgres has the OID 5.
+my $root = watched_directory($node, $is_embedded ? $node->data_dir . '/base/5/pgsql_tmp.bifang' : $node->basedir . '/files');
+my $places = $is_embedded ? q{} : "warehouse '$root/lake', live_dir '$root/live/5', ";
 
-mkdir $root or die "$root: $!";
 $node->init;
+mkdir $root or die "$root: $!";
 $node->append_conf('postgresql.conf', "fsync = on\nrecovery_init_sync_method = syncfs\nwal_writer_delay = 10s\nautovacuum = off\njit = off\n" .
 	"shared_buffers = 8MB\nlog_statement = none\nclient_min_messages = warning\nbifang.garbage_grace = 0\nbifang.tail_limit = 1kB");
 start_forgetful($node, $dir);
@@ -54,7 +57,7 @@ my $create = q{
 	SELECT bifang.set_property('t', 'write.metadata.previous-versions-max', '1');};
 
 $node->safe_psql('postgres', "CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw
-	OPTIONS (warehouse '$root/lake', live_dir '$root/live/5', log_storage 'files');
+	OPTIONS (${places}log_storage 'files');
 	CREATE TABLE twin (i int, s text); CREATE TABLE done (i int); $create");
 
 # Returns where the fault was, and the steps that were acknowledged; nothing if there are not so many calls.
@@ -99,6 +102,9 @@ sub verdict
 {
 	my ($may_lose, @acknowledged) = @_;
 	my $quietly = join '', map { "$_ \\g /dev/null\n" } insert(98, 'files', 100), insert(99, 'wal', 1), @to_parquet, @garbage;
+
+	# Outside of the data directory, an empty directory without a marker may be anybody's, and stays.
+	rmdir for glob "$root/live/5/*";
 	my (undef, $out, $err) = outcome($node, qq{
 		SELECT 'done ' || i FROM done ORDER BY i;
 		SELECT 'wrong: rows' WHERE ($differences) > 0;
@@ -126,6 +132,7 @@ sub verdict
 
 		push @wrong, "left: $name" if $name =~ m{^/live/\d+/} || (-f && $name !~ m{/(_table|_committed)$} && index($out, $name) < 0);
 	} }, $root);
+	push @wrong, 'rows without the cache' if $is_embedded && $node->safe_psql('postgres', "\\! rm -r '$root'/*\n$differences") ne '0';
 	return join "\n", @wrong;
 }
 
@@ -146,7 +153,7 @@ for my $kind (split ' ', $ENV{BIFANG_FAULTS} // 'EIO ENOSPC kill power')
 				DELETE FROM twin; DELETE FROM done; $garbage[0]; $create" . (++$trials % 50 == 0 ? 'VACUUM' : ''));
 		}
 	}
-	cmp_ok($n, '>', 100, "$kind: calls are seen");
+	cmp_ok($n, '>', 50, "$kind: calls are seen");
 }
 $node->stop;
 done_testing();

@@ -106,7 +106,8 @@ is_deeply([ finish_script($session) ], [ "$counted\n$counted\n", q{} ], 'so it i
 my ($parquet) = grep { /^\w+.data.*parquet$/x } split /\n/x, cached($primary);
 append_to_file(cache($primary) . "/$parquet", 'damage');
 like(($primary->psql($database, 'SELECT max(v) FROM plain; SELECT max(v) FROM keyed'))[2], qr/HINT:.*cached[ ]copy/x, 'a damaged file says how it is mended');
-remove_tree(cache($primary));
+is(on_each($primary, q{SELECT * FROM bifang.repair('@')}), q{}, 'the repair gives up no row');
+are_whole($primary, '... and mends it');
 
 my $before = stored($primary);
 sql($primary, q{BEGIN; SELECT bifang.flush('plain'); CREATE TABLE undone USING bifang AS TABLE heap; ROLLBACK});

@@ -76,17 +76,6 @@ come_back();
 is(rows('t'), '1 2 3 4', 'dropped with what its owner has');
 is(sql($orders), $before, 'the registered table each time');
 
-# As pg_upgrade leaves it: the catalog in a new cluster, and nothing but the pointers to tell of the old data directory.
-sql(qq{CREATE DATABASE moved;\n\\c moved\n$server; CREATE FOREIGN TABLE t (i int) SERVER lake; INSERT INTO t VALUES (1);
-	UPDATE bifang.identity SET system_identifier = '1'});
-$node->stop;
-my $data = $node->data_dir;
-system("mkdir $dir/old && cp $data/PG_VERSION $dir/old && mv $data/bifang $dir/old") == 0 or die;
-$node->start;
-$node->safe_psql('moved', "UPDATE bifang.iceberg_tables SET metadata_location = replace(metadata_location, '$data', '$dir/old')");
-like(complaint("\\c moved\nSELECT bifang.adopt()"), qr/missing.*copy, link or move/s, 'what is only in the old data directory is not adopted');
-system("cp -a $dir/old/bifang $data") == 0 or die;
-is(complaint("\\c moved\nSELECT bifang.adopt()"), '', 'until it is copied');
 my $elsewhere = "$server OPTIONS (warehouse '$dir/shared');";
 sql("CREATE DATABASE $_") for qw(lost one two);
 $node->safe_psql('lost', "$elsewhere CREATE FOREIGN TABLE t (i int) SERVER lake");

@@ -60,7 +60,6 @@ is($old->safe_psql('empty', 'INSERT INTO tiers (i, j) VALUES (5, 6); SELECT (SEL
 is($old->safe_psql('empty', 'SELECT count(*) FROM bifang.create_missing_tables()'), '0', 'a second call finds nothing to do');
 is($old->safe_psql('postgres', $sums), $all, 'the original is untouched');
 
-# The standby's base backup lacks the table's newest metadata file.
 $old->backup('base');
 my $standby = PostgreSQL::Test::Cluster->new('standby');
 $standby->init_from_backup($old, 'base', has_streaming => 1);
@@ -75,7 +74,6 @@ $standby->stop;
 
 # The other machine has no files.
 $old->stop;
-rename $old->data_dir . '/bifang', "$tmp/bifang" or die "rename: $!";
 my $new = PostgreSQL::Test::Cluster->new('new');
 $new->init(allows_streaming => 'logical');
 $new->start;
@@ -85,8 +83,7 @@ is($new->safe_psql('alone', "\\i $tmp/data.sql\nSELECT sum(i) FROM a.early") =~ 
 $new->safe_psql('alone', "SELECT bifang.roll('t'); INSERT INTO t VALUES (1, 1); CREATE FOREIGN TABLE more (i int) SERVER lake; INSERT INTO more VALUES (1)");
 is($new->safe_psql('alone', 'SELECT sum(i) FROM t'), '10001', 'new tables and ledgers get unused numbers');
 
-# The manual's recipe: copy the files, restore, adopt.
-system_or_bail('cp', '-a', "$tmp/bifang/.", $new->data_dir . '/bifang');
+# The manual's recipe: restore and adopt.
 restore($new, 'moved', "$tmp/plain.sql");
 $new->safe_psql('moved', 'SELECT bifang.adopt()');
 is($new->safe_psql('moved', $sums), $all, 'the moved database has all rows');

@@ -9,7 +9,7 @@ use Lake;
 
 rows_in_files();
 
-my $node = new_lake('repair', options => plain_warehouse(), wal_level => 'replica', max_wal_senders => 4);
+my $node = new_lake('repair', wal_level => 'replica', max_wal_senders => 4);
 
 sub sql { return $node->safe_psql('postgres', $_[0]); }
 
@@ -121,7 +121,8 @@ sub overwrite
 	close $f;
 	return;
 }
-overwrite($offload, 5000, 'junk');
+sql("UPDATE bifang.stored_file SET bytes = overlay(bytes PLACING 'junk' FROM 5000) WHERE '$offload' LIKE '%/' || path AND part = 0");
+unlink glob $node->data_dir . "/base/*/$offload" or die $!;
 truncate $log->(1), int((-s $log->(1)) / 2) or die $!;
 overwrite($log->(2), int((-s $log->(2)) / 2), 'junk');
 unlink "$live/$ledgers[3]/schema.json" or die $!;

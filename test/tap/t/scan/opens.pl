@@ -8,7 +8,7 @@ use Lake;
 rows_in_files();
 
 my $data = $ENV{BIFANG_TEST_DATA};
-my $node = new_lake('opens');
+my $node = new_lake('opens', options => plain_warehouse());
 my $dir = $node->data_dir . '/../lake';
 system("mkdir '$dir' && cp -r '$data/shop/orders' '$dir/orders' && mkdir '$dir/transforms' && tar -C '$dir/transforms' -xzf '$data/transforms.tar.gz' && chmod -R u+w '$dir'") == 0 or die;
 system("cp -r '$data/kafka/many-1' '$dir/many-1' && cp '$data/boundaries/sorted.parquet' '$dir/sorted.parquet' && chmod -R u+w '$dir'") == 0 or die;

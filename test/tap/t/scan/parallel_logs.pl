@@ -7,7 +7,7 @@ use Test::More;
 use Lake;
 
 my $data = $ENV{BIFANG_TEST_DATA};
-my $node = new_lake('parallel_logs', 'bifang.ledger_size_max' => '1GB', fsync => 'off', max_parallel_workers => 4, max_worker_processes => 8);
+my $node = new_lake('parallel_logs', options => q{direct_load 'false'}, 'bifang.ledger_size_max' => '1GB', fsync => 'off', max_parallel_workers => 4, max_worker_processes => 8);
 
 # A broker's logs, one with transactions, a third of them aborted, after the other again and again. The offset is not under the checksum.
 sub repeat_log

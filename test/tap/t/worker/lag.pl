@@ -5,7 +5,7 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
-my $node = new_lake('lag', 'bifang.log_storage' => 'files', 'bifang.worker_naptime' => '1s', 'bifang.worker_launch_interval' => '1s',
+my $node = new_lake('lag', options => plain_warehouse(), 'bifang.log_storage' => 'files', 'bifang.worker_naptime' => '1s', 'bifang.worker_launch_interval' => '1s',
 	'bifang.worker_settle_age' => '100000s', 'bifang.worker_roll_age' => '100000s', 'bifang.worker_commit_age' => '100000s');
 
 sub sql { return $node->safe_psql('postgres', $_[0]); }
