@@ -163,7 +163,8 @@ check_adopted(BifangCheck *c)
 						   bifang_catalog_not_adopted_text(), bifang_catalog_adoption_hint());
 		return;
 	}
-	if (RecoveryInProgress() || (at->original != NULL && !bifang_table_reads_original(&c->t.row) && bifang_table_owner(c->t.ice) == BIFANG_OWNER_OURS))
+	if (RecoveryInProgress() || (at->original != NULL && !bifang_table_reads_original(&c->t.row) &&
+								 bifang_table_owner(c->t.ice) == BIFANG_OWNER_OURS))
 		return;
 	owner = bifang_owner_of(at->store, bf_location_root(at), c->t.uuid);
 	if (owner == BIFANG_OWNER_FORMER || owner == BIFANG_OWNER_COPY ||

@@ -53,7 +53,7 @@ my $rewritten = pointer('t');
 sql(point('t', $plain) . q{; BEGIN; DELETE FROM t WHERE i = 1; PREPARE TRANSACTION 'delete'});
 is((outcome($node, point('t', $harmless)))[2], '', 'a commit that moves no rows does not wait');
 my $engine = start_script($node, 'BEGIN; ALTER TABLE bifang.iceberg_tables DISABLE TRIGGER guard_log;' . point('t', $rewritten) . '; SELECT array_agg(i ORDER BY i) FROM t; ROLLBACK');
-$node->poll_query_until('postgres', q{SELECT count(*) = 1 FROM pg_stat_activity WHERE wait_event = 'advisory'}) or die 'does not wait';
+$node->poll_query_until('postgres', q{SELECT count(*) = 1 FROM pg_locks WHERE NOT granted}) or die 'does not wait';
 sql(q{COMMIT PREPARED 'delete'});
 like(join('', finish_script($engine)), qr/\{2,3,4\}/, 'a rewrite waits for a delete, which follows its row');
 like((outcome($node, 'DELETE FROM bifang.iceberg_tables'))[2], qr/has deletes that are not in the lake yet/, 'their DROP TABLE is refused');
