@@ -44,6 +44,9 @@ extern void bifang_table_check_writer(const BifangOptions *o, const char *verb);
 extern bool bifang_table_is_own(const BfIceTable *t);
 extern char *bifang_table_offload_dir(const BfIceTable *t);
 
+/* The uuids that the table had before bifang.move_to_warehouse(), separated by commas. */
+#define BIFANG_FORMER_UUIDS_PROPERTY "bifang.former-uuids"
+
 /* A table that was made under the option offload_location has a second directory, with a marker and
  * its offload files. NULL: the property names none. */
 #define BIFANG_OFFLOAD_PROPERTY "bifang.offload-location"

@@ -91,9 +91,16 @@ lock_alone(BifangTable *t)
 static BfIceProperties
 new_properties(BfArena *a, const BifangTable *t)
 {
-	const BfIceProperties fresh = bifang_default_properties(&t->options);
+	const BfIceProperties defaults = bifang_default_properties(&t->options);
+	const char *former = bf_ice_property(t->ice->metadata, BIFANG_FORMER_UUIDS_PROPERTY);
+	const Size bytes = (Size) defaults.n * sizeof(char *);
+	const char **keys = memcpy(palloc(bytes + sizeof(char *)), defaults.keys, bytes);
+	const char **values = memcpy(palloc(bytes + sizeof(char *)), defaults.values, bytes);
 
-	return BIFANG_RESULT(BfIceProperties, bf_ice_properties_of_copy, a, t->ice->metadata, &fresh);
+	keys[defaults.n] = BIFANG_FORMER_UUIDS_PROPERTY;
+	values[defaults.n] = former != NULL ? psprintf("%s,%s", former, t->uuid) : t->uuid;
+	return BIFANG_RESULT(BfIceProperties, bf_ice_properties_of_copy, a, t->ice->metadata,
+						 &(BfIceProperties){defaults.n + 1, keys, values});
 }
 
 /* Purges the old table, and gives its place in the catalog to the new one. */

@@ -188,11 +188,13 @@ remove_files(Removal *r, const BifangErasedFiles *found, const List *unnamed)
 	return last;
 }
 
-/* A table that has moved to another warehouse has a new uuid, and is known by its name. */
+/* A table that has moved to another warehouse has a new uuid. Release 0.6 did not record the old
+ * one, so the table's name counts too. */
 static bool
 is_of_table(const BifangTable *t, const char *dir)
 {
 	BfStore *store = bf_is_uri(dir) ? bifang_store_of_place(dir) : NULL;
+	const char *former = bf_ice_property(t->ice->metadata, BIFANG_FORMER_UUIDS_PROPERTY);
 	BifangMark mark;
 
 	CHECK_FOR_INTERRUPTS();
@@ -201,6 +203,7 @@ is_of_table(const BifangTable *t, const char *dir)
 			BIFANG_MARK_READ)
 		return false;
 	return strcmp(mark.uuid, t->uuid) == 0 ||
+		   (former != NULL && mark.uuid[0] != '\0' && strstr(former, mark.uuid) != NULL) ||
 		   (strcmp(mark.ns, t->row.ns) == 0 && strcmp(mark.name, t->row.name) == 0);
 }
 

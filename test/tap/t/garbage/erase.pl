@@ -112,8 +112,9 @@ ok(copies(90, $node->data_dir . '/pg_dynshmem'), 'shared memory has a value');
 is(sql(q{DELETE FROM cached WHERE id = 90; CALL bifang.erase('cached'); SELECT count(*) FROM cached GROUP BY s}) . copies(90), "30000\n300000", 'until it is erased');
 
 make(moved => 70);
-complaints("ALTER SERVER lake OPTIONS (SET warehouse '$second'); SELECT bifang.move_to_warehouse('moved')");
-is(sql(q{DELETE FROM moved WHERE id = 70; CALL bifang.erase('moved'); SELECT id FROM moved}) . copies(70), 710, 'the former warehouse loses the row too');
+complaints("ALTER SERVER lake OPTIONS (SET warehouse '$second'); SELECT bifang.move_to_warehouse('moved'); ALTER TABLE moved RENAME TO relocated");
+is(sql(q{DELETE FROM relocated WHERE id = 70; CALL bifang.erase('relocated'); SELECT id FROM relocated}) . copies(70), 710,
+	'the former warehouse loses the row too, also after a rename');
 
 is(sql(q{CREATE TABLE brief (s bytea) USING bifang; INSERT INTO brief VALUES (sha256('75')); DELETE FROM brief; CALL bifang.erase('brief'); TABLE brief}) . copies(75),
 	0, 'a table may lose its only row before any flush');
