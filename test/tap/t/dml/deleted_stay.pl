@@ -147,6 +147,7 @@ my $last_file = pointer('once') =~ s{^file://}{}rx;
 symlink $first_file =~ s{/metadata/.*}{}rx, "$dir/link" or die "$dir/link: $!";
 like((outcome($node, $drop_once . $register_once =~ s{'/.*(?=/metadata/)}{'$dir/link}rx))[2], $doubled, 'an older file is refused beside files with higher numbers, and behind a link');
 unlink $last_file or die "$last_file: $!";
+sql("DELETE FROM bifang.stored_file WHERE '$last_file' LIKE '%/' || path");
 like((outcome($node, $register_once))[2], qr/WARNING.*there[ ]twice/sx, 'without the last file, it gets a warning');
 my $remembered = sql('SELECT count(*) FROM bifang.last_file');
 is(sql(q{SELECT FROM bifang.drop_table('lake', 'public', 'once', purge => true); SELECT count(*) FROM bifang.last_file}), $remembered - 1, 'a purged table is forgotten');
