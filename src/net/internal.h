@@ -72,6 +72,7 @@ struct BfKafkaClient
 	BfKafkaSettings settings;
 	rd_kafka_t *handle;
 	rd_kafka_topic_t *topic; /* the one last used */
+	int32_t n_partitions;	 /* of that topic, as last seen; 0: unknown */
 	BfiKafkaQuestion question;
 	BfiKafkaGate gate;
 	bool has_hooks; /* the library has called on_new() */
@@ -113,6 +114,13 @@ struct BfKafkaClient
 	} fetch;
 	struct
 	{
+		int64_t *starts; /* by partition of `topic`, the first offset on the leader's own disks */
+		int32_t n;
+		int64_t room;
+		int64_t asked_us;
+	} local;
+	struct
+	{
 		int64_t given;
 		int64_t delivered;
 		rd_kafka_resp_err_t failure; /* the first */
@@ -132,6 +140,11 @@ extern BfStatus bfi_kafka_go_on(BfKafkaClient *c, int wait_ms, int64_t deadline,
  * timeout is over. A client with an unanswered request is broken. */
 extern BfStatus bfi_kafka_await(BfKafkaClient *c, rd_kafka_queue_t *queue,
 								rd_kafka_event_t **answer, BfError *err) BF_MUST_CHECK;
+/* As bf_kafka_offsets for the first n partitions of c->topic, with one attempt of so many
+ * milliseconds. `offsets` are set unless *code is an error. */
+extern BfStatus
+bfi_kafka_try_offsets(BfKafkaClient *c, int32_t n, int64_t when, int timeout_ms, int64_t *offsets,
+					  rd_kafka_resp_err_t *code, BfError *err) BF_MUST_CHECK;
 /* The error for a code that no further attempt would change; BF_OK for others. */
 extern BfStatus
 bfi_kafka_refused(BfKafkaClient *c, rd_kafka_resp_err_t code, BfError *err) BF_MUST_CHECK;
@@ -152,6 +165,10 @@ extern BfStatus bfi_kafka_renew_token(BfKafkaClient *c, BfError *err) BF_MUST_CH
 /* Replaces a token that the brokers have refused, once. *may_pass: the new token is being tried. */
 extern BfStatus
 bfi_kafka_replace_refused_token(BfKafkaClient *c, bool *may_pass, BfError *err) BF_MUST_CHECK;
+
+/* kafka_tier.c. Must a fetch of that offset of c->topic give the broker time for a remote read? */
+extern BfStatus bfi_kafka_may_be_tiered(BfKafkaClient *c, int32_t partition, int64_t offset,
+										bool *out, BfError *err) BF_MUST_CHECK;
 
 /* kafka_config.c. As bfi_kafka_await; if the brokers do not tell it soon, the answer is empty. */
 extern BfStatus bfi_kafka_ask_config(BfKafkaClient *c, const char *topic, rd_kafka_event_t **answer,

@@ -600,6 +600,7 @@ bfi_kafka_use_topic(BfKafkaClient *c, const char *topic, BfError *err)
 	BF_NEVER(err, c->topic != NULL && bfi_kafka_needs_gate(c->rd));
 	if (c->topic != NULL)
 		c->rd->topic_destroy(c->topic);
+	c->n_partitions = c->local.n = 0;
 	c->topic = c->rd->topic_new(c->handle, topic, NULL);
 	return c->topic != NULL ? BF_OK : bfi_kafka_refused(c, RD_KAFKA_RESP_ERR_TOPIC_EXCEPTION, err);
 }
@@ -637,7 +638,7 @@ typedef struct Attempts
 } Attempts;
 
 static BfStatus
-ask(BfKafkaClient *c, Attempts *t, BfError *err)
+ask_once(BfKafkaClient *c, Attempts *t, BfError *err)
 {
 	BfiKafkaQuestion *q = &c->question;
 	int64_t throttled, left;
@@ -664,6 +665,16 @@ ask(BfKafkaClient *c, Attempts *t, BfError *err)
 		c->n_files += c->net->reserve_files(q->metadata->broker_cnt * BROKER_FILES - c->n_files);
 	if (t->done && q->offsets != NULL)
 		c->kept_us = 0;
+	return BF_OK;
+}
+
+/* Fails unless the question is answered, or worth asking again. */
+static BfStatus
+ask(BfKafkaClient *c, Attempts *t, BfError *err)
+{
+	const BfiKafkaQuestion *q = &c->question;
+
+	BF_TRY(ask_once(c, t, err));
 	if (t->done)
 		return BF_OK;
 	if (q->metadata != NULL && q->metadata->topic_cnt == 1 &&
@@ -709,8 +720,36 @@ bf_kafka_partitions(BfKafkaClient *c, const char *topic, int32_t *n, BfError *er
 {
 	BF_TRY(bfi_kafka_use_topic(c, topic, err));
 	BF_TRY(ask_metadata(c, false, err));
-	*n = c->question.metadata->topics[0].partition_cnt;
+	*n = c->n_partitions = c->question.metadata->topics[0].partition_cnt;
 	BF_DATA(err, *n > 0, -1, "the topic has no partitions");
+	return BF_OK;
+}
+
+static void
+pose_offsets(BfKafkaClient *c, int32_t first, int32_t n, int64_t when)
+{
+	BfiKafkaQuestion *q = &c->question;
+	const char *topic = c->rd->topic_name(c->topic);
+
+	forget_answer(c);
+	q->wants_metadata = bfi_kafka_needs_gate(c->rd);
+	q->offsets = c->rd->topic_partition_list_new(n);
+	for (int32_t i = 0; i < n; i++)
+		c->rd->topic_partition_list_add(q->offsets, topic, first + i)->offset = when;
+}
+
+BfStatus
+bfi_kafka_try_offsets(BfKafkaClient *c, int32_t n, int64_t when, int timeout_ms, int64_t *offsets,
+					  rd_kafka_resp_err_t *code, BfError *err)
+{
+	const BfiKafkaQuestion *q = &c->question;
+	Attempts t = {bfi_kafka_deadline(c), timeout_ms, false};
+
+	pose_offsets(c, 0, n, when);
+	BF_TRY(ask_once(c, &t, err));
+	*code = q->code;
+	for (int32_t i = 0; t.done && i < n; i++)
+		offsets[q->offsets->elems[i].partition] = q->offsets->elems[i].offset;
 	return BF_OK;
 }
 
@@ -724,12 +763,9 @@ bf_kafka_offsets(BfKafkaClient *c, const char *topic, int32_t first, int32_t n, 
 	BF_TRY(bfi_kafka_use_topic(c, topic, err));
 	for (Attempts t = {bfi_kafka_deadline(c), FIRST_ATTEMPT_MS, false}; !t.done;)
 	{
-		forget_answer(c);
+		pose_offsets(c, first, n, when);
 		/* What failed may have gone to a broker that leads no more. */
-		q->wants_metadata = t.timeout_ms > FIRST_ATTEMPT_MS || bfi_kafka_needs_gate(c->rd);
-		q->offsets = c->rd->topic_partition_list_new(n);
-		for (int32_t i = 0; i < n; i++)
-			c->rd->topic_partition_list_add(q->offsets, topic, first + i)->offset = when;
+		q->wants_metadata |= t.timeout_ms > FIRST_ATTEMPT_MS;
 		BF_TRY(ask(c, &t, err));
 	}
 	BF_ASSERT(q->offsets->cnt == n);

@@ -9,7 +9,6 @@
 #include "base/sort.h"
 #include "net/internal.h"
 #include "vec/batch.h"
-#include "vec/batch.h"
 
 /* How long bf_kafka_fetch_rest collects records. */
 #define REST_MS 500
@@ -66,23 +65,14 @@ fetch_from_window(BfKafkaClient *c, BfKafkaEach each, void *arg, BfKafkaFetched 
 	return BF_OK;
 }
 
-BfStatus
-bf_kafka_fetch_start(BfKafkaClient *c, const char *topic, int32_t partition, int64_t offset,
-					 BfError *err)
+static BfStatus
+start_library(BfKafkaClient *c, const char *topic, int32_t partition, int64_t offset, BfError *err)
 {
-	BF_ASSERT(!c->settings.produces && partition >= 0 && offset >= 0);
-	bfi_kafka_fetch_stop(c);
-	if (start_in_window(c, partition, offset))
-		return BF_OK;
-	BF_TRY(bfi_kafka_use_topic(c, topic, err));
 	c->fetch.queue = c->rd->queue_get_partition(c->handle, topic, partition);
 	BF_NEVER(err, c->fetch.queue == NULL);
 	c->rd->queue_forward(c->fetch.queue, NULL);
 	if (c->rd->consume_start(c->topic, partition, offset) != 0)
 		BF_FAIL(err, BF_ERR_IO, "%s", c->rd->err2str(c->rd->last_error()));
-	c->fetch.partition = partition;
-	c->fetch.offset = offset;
-	c->fetch.records = c->fetch.bytes = 0;
 	return BF_OK;
 }
 
@@ -117,6 +107,28 @@ pass_on(BfKafkaClient *c, BfError *err)
 	patient->answered = true;
 	return bf_kafka_fetch_start(patient, c->rd->topic_name(c->topic), c->fetch.partition,
 								c->fetch.offset, err);
+}
+
+BfStatus
+bf_kafka_fetch_start(BfKafkaClient *c, const char *topic, int32_t partition, int64_t offset,
+					 BfError *err)
+{
+	bool is_tiered = false;
+
+	BF_ASSERT(!c->settings.produces && partition >= 0 && offset >= 0);
+	bfi_kafka_fetch_stop(c);
+	if (start_in_window(c, partition, offset))
+		return BF_OK;
+	BF_TRY(bfi_kafka_use_topic(c, topic, err));
+	if (c->settings.fetch_wait_ms == 0)
+		BF_TRY(bfi_kafka_may_be_tiered(c, partition, offset, &is_tiered, err));
+	if (!is_tiered)
+		BF_TRY(start_library(c, topic, partition, offset, err));
+	c->fetch.halted = is_tiered;
+	c->fetch.partition = partition;
+	c->fetch.offset = offset;
+	c->fetch.records = c->fetch.bytes = 0;
+	return is_tiered ? pass_on(c, err) : BF_OK;
 }
 
 /* After a call that was passed on, the client has the state of the one that took it. */

@@ -6,8 +6,10 @@
  *
  * A fetch lets the broker wait for only 5 ms, because the one at the end of a log holds up all
  * later requests. But before version 3.8, Kafka gives up a read of tiered storage when that wait is
- * over. So if fetches bring nothing although the log has more, a second client with a longer wait
- * takes over the partition, and if need be a third.
+ * over, which can damage its cache of indexes for all consumers (KAFKA-15931). So an offset that
+ * may be tiered is fetched by a second client with a long wait. A client with a longer wait also
+ * takes over if fetches bring nothing although the log has more: the store is slower still, or the
+ * broker has deleted its own copy of the records meanwhile.
  */
 #ifndef BF_NET_KAFKA_FETCH_H
 #define BF_NET_KAFKA_FETCH_H

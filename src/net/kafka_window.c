@@ -104,8 +104,13 @@ static BfStatus
 start_partition(Filling *f, int32_t p, BfError *err)
 {
 	BfKafkaClient *c = f->client;
-	rd_kafka_queue_t *own = c->rd->queue_get_partition(c->handle, f->topic, p);
+	rd_kafka_queue_t *own;
+	bool is_tiered;
 
+	BF_TRY(bfi_kafka_may_be_tiered(c, p, f->wanted[p].first, &is_tiered, err));
+	if (is_tiered)
+		return BF_OK;
+	own = c->rd->queue_get_partition(c->handle, f->topic, p);
 	BF_NEVER(err, own == NULL);
 	c->rd->queue_forward(own, f->queue);
 	if (c->rd->consume_start(c->topic, p, f->wanted[p].first) != 0)
@@ -200,6 +205,7 @@ bf_kafka_window_fill(BfKafkaClient *c, BfArena *a, const char *topic, const BfRa
 	f.window->n = n;
 	bfi_kafka_fetch_stop(c);
 	BF_TRY(bfi_kafka_use_topic(c, topic, err));
+	c->n_partitions = n;
 	f.queue = c->rd->queue_new(c->handle);
 	status = fetch_all(&f, err);
 	for (int32_t p = 0; p < n; p++)

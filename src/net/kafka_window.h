@@ -19,7 +19,8 @@ typedef struct BfKafkaWindow BfKafkaWindow;
 
 /*
  * Fetches the offsets wanted[p] of n partitions into `a`; a range may be empty. A partition ends
- * early if the broker does not give its next offset, or if the window has become too large.
+ * early if the broker does not give its next offset, or if the window has become too large. A
+ * partition is left out if its first offset may be in tiered storage.
  */
 extern BfStatus
 bf_kafka_window_fill(BfKafkaClient *c, BfArena *a, const char *topic, const BfRange *wanted,

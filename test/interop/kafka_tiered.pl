@@ -44,6 +44,7 @@ becomes("$digest ONLY fed", $all, 'a feed ingests them');
 sql(q{INSERT INTO topic (partition, value) VALUES (0, 'new')});
 becomes(q{SELECT "offset" FROM ONLY fed WHERE value = 'new'}, $records, 'and goes on with the local ones');
 unlike(slurp_file($node->logfile), qr/no answer from the brokers/, 'no fetch has failed');
+is(scalar(() = slurp_file(brokers_dir() . '/1.log') =~ /a read was cancelled/g), 0, 'the broker has cancelled no read, which could damage its cache');
 
 $session->quit;
 $node->stop;

@@ -11,6 +11,7 @@ public class SlowStore implements RemoteStorageManager {
         try {
             Thread.sleep(30);
         } catch (InterruptedException e) {
+            System.err.println("SlowStore: a read was cancelled");
             throw new RemoteStorageException(e);
         }
     }
