@@ -50,12 +50,26 @@ lasts(const BifangRestoring *r)
 	return r->loader == 0 || LockWaiterCount(&tag) > 0;
 }
 
+static List *
+read_rows(const BifangLookup *lookup)
+{
+	List *rows = bifang_fields_list(&fields, lookup);
+
+	bifang_foreach (BifangRestoring, r, rows)
+	{
+		const char state = (char) pg_ascii_tolower((unsigned char) r->state);
+
+		r->has_rows = state != r->state;
+		r->state = state;
+	}
+	return rows;
+}
+
 /* Also returns a row whose state has ended. */
 static BifangRestoring *
 row_of(Oid relid)
 {
-	const List *rows = bifang_fields_list(
-		&fields, &(BifangLookup){"restoring_table_pkey", {BIFANG_IS_OID(relid)}});
+	const List *rows = read_rows(&(BifangLookup){"restoring_table_pkey", {BIFANG_IS_OID(relid)}});
 
 	return rows != NIL ? linitial(rows) : NULL;
 }
@@ -79,7 +93,7 @@ bifang_restoring_hint(Oid relid)
 List *
 bifang_restoring_all(void)
 {
-	const List *rows = bifang_fields_list(&fields, &(BifangLookup){0});
+	const List *rows = read_rows(&(BifangLookup){0});
 	List *all = NIL;
 
 	bifang_foreach (BifangRestoring, r, rows)
@@ -121,7 +135,11 @@ bifang_restoring_made(int64 table_id)
 void
 bifang_restoring_write(const BifangRestoring *r)
 {
-	bifang_fields_write(&fields, r);
+	BifangRestoring stored = *r;
+
+	if (r->has_rows)
+		stored.state = (char) pg_ascii_toupper((unsigned char) r->state);
+	bifang_fields_write(&fields, &stored);
 }
 
 bool

@@ -2,8 +2,8 @@
  * pg/catalog/restoring.h: rows of bifang.restoring_table: the foreign tables that are being
  * restored.
  *
- * A dump's CREATE TABLE begins the state DEFINED (pg/ddl/tables/dumped.h). Its CREATE FOREIGN TABLE
- * begins the others, and pg/ddl/tables/restore.h says what they mean.
+ * A dump's CREATE TABLE in the built-in catalog begins the state DEFINED (pg/ddl/tables/dumped.h).
+ * Its other definitions begin the others, and pg/ddl/tables/restore.h says what they mean.
  *
  *   CREATE --> AWAITING or KEPT --the dump's rows--> LOADING or SECOND
  *              TWIN, between those, until its own rows or those of a twin arrive
@@ -44,6 +44,9 @@ typedef struct BifangRestoring
 	bool takes_catalog; /* the catalog was empty at CREATE, so a dump's catalog can follow */
 	int64 creator;		/* the session that ran CREATE */
 	int64 loader;		/* the session that loaded the dump's catalog, or 0 */
+	/* The dump has all rows and columns of this outside table, and maybe none of its server's
+	 * other tables. It is stored as a capital letter for the state. */
+	bool has_rows;
 	ItemPointerData row;
 } BifangRestoring;
 

@@ -126,11 +126,14 @@ form_of_utility(const PlannedStmt *stmt)
 		case T_CreateForeignTableStmt:
 			return form_of_create((const CreateForeignTableStmt *) node, stmt);
 		case T_CreateStmt:
-			return bifang_dump_defines_table((const CreateStmt *) node) ? BIFANG_DUMP_OTHER
+			return bifang_dump_defines_table((const CreateStmt *) node) ? BIFANG_DUMP_CREATE_TABLE
 																		: BIFANG_DUMP_NONE;
 		case T_AlterTableStmt: return form_of_alter((const AlterTableStmt *) node);
 		case T_CopyStmt: /* The script in a tar archive names files. */
 			return copy->is_from && copy->options == NIL ? BIFANG_DUMP_ROWS : BIFANG_DUMP_NONE;
+		case T_CreateSchemaStmt:
+			return ((const CreateSchemaStmt *) node)->schemaElts == NIL ? BIFANG_DUMP_OTHER
+																		: BIFANG_DUMP_NONE;
 		case T_CreateForeignServerStmt:
 		case T_AlterOwnerStmt:
 		case T_CommentStmt:
@@ -177,6 +180,17 @@ bifang_dump_drops_foreign_table(void)
 {
 	return bifang_dump_form() == BIFANG_DUMP_DROP &&
 		   ActivePortal->commandTag == CMDTAG_DROP_FOREIGN_TABLE;
+}
+
+bool
+bifang_dump_truncates(void)
+{
+	const PlannedStmt *stmt = typed_statement();
+	const TruncateStmt *truncate = stmt != NULL ? (const TruncateStmt *) stmt->utilityStmt : NULL;
+
+	return truncate != NULL && IsA(truncate, TruncateStmt) && IsTransactionBlock() &&
+		   list_length(truncate->relations) == 1 &&
+		   !linitial_node(RangeVar, truncate->relations)->inh;
 }
 
 Oid

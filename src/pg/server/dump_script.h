@@ -28,6 +28,7 @@ typedef enum BifangDumpForm
 	 */
 	BIFANG_DUMP_CREATE_LAKE,
 	BIFANG_DUMP_CREATE_FILES, /* any other CREATE FOREIGN TABLE, with pg_dump's line breaks */
+	BIFANG_DUMP_CREATE_TABLE, /* CREATE TABLE with the parameter BIFANG_DUMPED_VERSION */
 	BIFANG_DUMP_COLUMN,		  /* ALTER of the options or the default of one column */
 	BIFANG_DUMP_ROWS,		  /* COPY FROM without options, or INSERT of VALUES */
 	BIFANG_DUMP_OTHER		  /* another definition, an owner or a privilege */
@@ -49,6 +50,8 @@ extern bool bifang_dump_loads(Oid relid);
  * TABLE.
  */
 extern bool bifang_dump_drops_foreign_table(void);
+/* True if the running statement is like the TRUNCATE that a job of pg_restore sends before rows. */
+extern bool bifang_dump_truncates(void);
 /* Returns the sequence if the statement is a dump's call of setval(), and else InvalidOid. */
 extern Oid bifang_dump_sequence(const PlannedStmt *stmt);
 /*

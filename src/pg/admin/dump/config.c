@@ -63,9 +63,9 @@ parts_of(const List *survey)
 	initStringInfo(&p.with_rows);
 	bifang_foreach (const BifangDumpedLake, t, survey)
 	{
-		if (!t->has_rows)
-			appendStringInfo(&referred, ", (" INT64_FORMAT ", %u)", t->row.id, t->writer);
-		else
+		bifang_foreach_oid (relid, t->has_rows ? NIL : t->goes_with)
+			appendStringInfo(&referred, ", (" INT64_FORMAT ", %u)", t->row.id, relid);
+		if (t->has_rows)
 			appendStringInfo(&p.with_rows, ", (" INT64_FORMAT ", " INT64_FORMAT ", %u)", t->row.id,
 							 bifang_dumped_id(t->writer), t->writer);
 		if (t->has_rows && !bifang_has_text(p.catalogs, t->row.catalog))

@@ -178,7 +178,7 @@ lake_table_of(Oid relid, const List *survey, BifangOptions *o)
 		return NULL;
 	bifang_foreach (const BifangDumpedLake, t, survey)
 		if (t->writer == relid)
-			return t->has_rows ? t : NULL;
+			return t->has_rows || t->has_both ? t : NULL;
 	if (!bifang_options_built_in(o) || bifang_options_show_present(o) || o->changes_since != NULL ||
 		!bifang_find_named(o, &row) || !bifang_may_read_lake(o, &row))
 		return NULL;
@@ -207,7 +207,7 @@ bifang_dump_definition(Oid relid, const List *survey, ErrorData **error)
 	add_parameter(&d, BIFANG_DUMPED_VERSION, BIFANG_VERSION);
 	if (bifang_option_in(d.options, "managed") == NULL)
 		set_option(&d, "managed", "false");
-	if (pg_class_aclcheck(relid, GetUserId(), ACL_SELECT) == ACLCHECK_OK)
+	if (d.lake->has_rows && pg_class_aclcheck(relid, GetUserId(), ACL_SELECT) == ACLCHECK_OK)
 	{
 		name_catalog(&d, &o);
 		*error = bifang_attempt(open_lake_table, &d);

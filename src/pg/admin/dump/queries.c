@@ -36,6 +36,7 @@ typedef struct Unreadable
 /* In the transaction's memory. */
 static struct
 {
+	BifangDumpPatterns patterns;
 	bool has_survey;
 	List *survey;
 	bool has_tables;
@@ -116,7 +117,7 @@ answer_extensions(Query *query)
 	const MemoryContext caller = MemoryContextSwitchTo(TopTransactionContext);
 	BifangDumpConfig config;
 
-	dump.survey = bifang_dump_survey();
+	dump.survey = bifang_dump_survey(&dump.patterns);
 	MemoryContextSwitchTo(caller);
 	dump.has_survey = true;
 	config = bifang_dump_config(dump.survey);
@@ -219,8 +220,12 @@ follow_columns(const Query *query)
 Query *
 bifang_dump_answer(Query *query)
 {
-	if (!bifang_is_dumping() || !bifang_dump_rows || IsBinaryUpgrade ||
-		query->commandType != CMD_SELECT || !OidIsValid(bifang_rows_find("iceberg_tables")))
+	if (!bifang_dump_rows || IsBinaryUpgrade)
+		return query;
+	if (!dump.has_survey)
+		bifang_dump_follow_pattern(query, &dump.patterns);
+	if (!bifang_is_dumping() || query->commandType != CMD_SELECT ||
+		!OidIsValid(bifang_rows_find("iceberg_tables")))
 		return query;
 	if (has_column(query, "extconfig"))
 		return answer_extensions(query);

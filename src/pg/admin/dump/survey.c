@@ -10,6 +10,7 @@
 #include "pg/catalog/rows/mapper.h"
 #include "pg/catalog/tables/bound.h"
 #include "pg/catalog/tables/ownership.h"
+#include "pg/ddl/tables/lifecycle.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
 
@@ -18,7 +19,7 @@ PG_FUNCTION_INFO_V1(bifang_check_dump);
 #define TABLE_ID 7 /* the column of bifang.iceberg_tables */
 
 List *
-bifang_dump_survey(void)
+bifang_dump_survey(const BifangDumpPatterns *patterns)
 {
 	const BifangFields fields = {"iceberg_tables"};
 	List *survey = NIL;
@@ -35,8 +36,18 @@ bifang_dump_survey(void)
 		if (bifang_catalog_table_by_id(id, GetActiveSnapshot(), &t->row))
 			t->writer = bifang_lake_writer(&t->row);
 		t->row.id = id;
-		t->has_rows = OidIsValid(t->writer) && bifang_binding_options(t->writer, &o) &&
-					  bifang_options_built_in(&o) && bifang_options_show_present(&o);
+		if (OidIsValid(t->writer) && bifang_binding_options(t->writer, &o) &&
+			bifang_options_show_present(&o))
+		{
+			t->has_rows = bifang_options_built_in(&o);
+			t->has_both =
+				bifang_manages_outside(&o) && !list_member_oid(patterns->servers, o.serverid);
+		}
+		if (OidIsValid(t->writer) || t->row.ns == NULL ||
+			bifang_dump_has_namespace(patterns, t->row.ns))
+			t->goes_with = list_make1_oid(t->writer);
+		else
+			t->goes_with = bifang_tables_naming(&t->row);
 		survey = lappend(survey, t);
 	}
 	bifang_cursor_close(&c);
@@ -47,8 +58,9 @@ bifang_dump_survey(void)
 Datum
 bifang_check_dump(PG_FUNCTION_ARGS)
 {
-	bifang_foreach (const BifangDumpedLake, t, bifang_dump_rows ? bifang_dump_survey() : NIL)
-		if (t->has_rows)
+	bifang_foreach (const BifangDumpedLake, t,
+					bifang_dump_rows ? bifang_dump_survey(&(BifangDumpPatterns){0}) : NIL)
+		if (t->has_rows || t->has_both)
 			ereport(ERROR,
 					(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 					 errmsg("this dump would lack the rows of lake tables"),

@@ -404,7 +404,7 @@ complete_binding(BifangOptions *o, BifangLakeTable *row, bool existed)
 {
 	if (existed)
 	{
-		bifang_restored_table_check(row);
+		bifang_restored_table_check(o, row);
 		tell_bound(o, row);
 		bifang_infer_columns(o);
 	}

@@ -352,7 +352,7 @@ bifang_follow_drop(Oid relid, bool by_drop_table)
 
 	if (bifang_find_bound(relid, &o, &row) && bifang_is_writer(relid, &row))
 	{
-		is_restored = bifang_restored_table_note(&row, bifang_owns_lake_table(relid));
+		is_restored = bifang_restored_table_note(&o, &row, bifang_owns_lake_table(relid));
 		if (!is_restored && bifang_owns_lake_table(relid) &&
 			(by_drop_table || !bifang_is_automatic(relid)))
 			bifang_drop_managed(&o, false);

@@ -168,12 +168,14 @@ bifang_dumped_create(Oid relid)
 		return false;
 	add_options(relid, d->options);
 	bifang_options_get(relid, &o);
+	if (bifang_manages_outside(&o))
+		return false;
 	if (!bifang_options_built_in(&o) || !bifang_options_show_present(&o) || o.ns == NULL ||
 		o.table == NULL)
 		ereport(ERROR, (errcode(ERRCODE_INVALID_TABLE_DEFINITION),
 						errmsg("cannot restore table \"%s\" on server \"%s\"", get_rel_name(relid),
 							   GetForeignServer(o.serverid)->servername),
-						errdetail("It must name a table of the built-in catalog.")));
+						errdetail("It must be managed, or name a table of the built-in catalog.")));
 	r.takes_catalog = bifang_restore_takes_catalog(relid);
 	if (r.takes_catalog)
 		bifang_replaced_avoid_ids();

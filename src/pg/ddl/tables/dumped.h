@@ -4,6 +4,9 @@
  * Its definition is a CREATE TABLE whose parameters are the foreign table's options, `server`, and
  * those below. That statement makes the foreign table and an empty lake table, so the rows need no
  * special treatment. Any role can type it: it needs the rights of CREATE TABLE ... USING bifang.
+ *
+ * For a managed table of an outside catalog, the statement only stands for the CREATE FOREIGN TABLE
+ * of restore.h.
  */
 #ifndef BIFANG_PG_DDL_TABLES_DUMPED_H
 #define BIFANG_PG_DDL_TABLES_DUMPED_H
@@ -28,7 +31,7 @@ typedef struct BifangDumped BifangDumped;
 extern BifangDumped *bifang_dumped_take(CreateStmt *stmt);
 /* Sets the definition for the table that is about to be created; NULL afterwards. */
 extern void bifang_dumped_expect(const BifangDumped *d);
-/* Completes a new foreign table if it is the expected one, and else returns false. */
+/* Completes a new foreign table if it is the expected one. False: it has yet to be bound. */
 extern bool bifang_dumped_create(Oid relid);
 
 /* True from a table's creation by a dump until its first change that no dump makes. */

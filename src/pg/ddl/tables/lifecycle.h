@@ -47,6 +47,8 @@ extern void bifang_bind_by_names_that_exist(Oid relid, const BfSchema *schema);
 
 /* True if the foreign table has the option "managed", and so owns its lake table. */
 extern bool bifang_owns_lake_table(Oid relid);
+/* True for a managed table of an outside catalog. */
+extern bool bifang_manages_outside(const BifangOptions *o);
 /* Returns the foreign table that owns the lake table, or InvalidOid. */
 extern Oid bifang_managing_table(const BifangLakeTable *row);
 

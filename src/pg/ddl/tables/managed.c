@@ -28,6 +28,12 @@ bifang_owns_lake_table(Oid relid)
 	return o.managed;
 }
 
+bool
+bifang_manages_outside(const BifangOptions *o)
+{
+	return bifang_options_own(o) && bifang_options_outside(o) && bifang_owns_lake_table(o->relid);
+}
+
 Oid
 bifang_managing_table(const BifangLakeTable *row)
 {
@@ -66,7 +72,7 @@ bifang_check_new_owner(Oid relid)
 }
 
 void
-bifang_restored_table_check(const BifangLakeTable *row)
+bifang_restored_table_check(const BifangOptions *o, const BifangLakeTable *row)
 {
 	if (!bifang_restored_table_was_managed(row) || OidIsValid(bifang_managing_table(row)))
 		return;
@@ -74,7 +80,8 @@ bifang_restored_table_check(const BifangLakeTable *row)
 		ERROR,
 		(errcode(ERRCODE_DUPLICATE_TABLE),
 		 errmsg("lake table %s.%s still has the rows of a dropped table", row->ns, row->name),
-		 errdetail("Under a dump's settings, DROP FOREIGN TABLE keeps the rows for a restore."),
-		 errhint(
-			 "Use DROP TABLE in the script, or drop the lake table with bifang.drop_table().")));
+		 errdetail("Under a dump's settings, DROP %sTABLE keeps the rows for a restore.",
+				   bifang_options_outside(o) ? "" : "FOREIGN "),
+		 errhint("%s the lake table with bifang.drop_table().",
+				 bifang_options_outside(o) ? "Drop" : "Use DROP TABLE in the script, or drop")));
 }

@@ -277,6 +277,9 @@ namesakes(const BifangRestoring *r, const BifangLakeTable *row, BifangWriterChoi
 			due = lappend_oid(due, relid);
 	}
 	list_sort(due, wider_first);
+	bifang_foreach_oid (relid, list_copy(due))
+		if (bifang_restoring_find(relid)->has_rows)
+			due = lcons_oid(relid, list_delete_oid(due, relid));
 	*choice = dumped_writer(row, due, all);
 	if (!OidIsValid(choice->writer))
 		return NIL;
@@ -442,7 +445,8 @@ renew_companion(const BifangRestoring *first, Oid relid, bool for_rows)
 	const BifangRestoring *r = bifang_renew_state(relid);
 
 	if (bifang_renew_is_due(r) && r->state == BIFANG_RESTORING_AWAITING &&
-		r->creator == first->creator && bifang_owns_relation(relid, GetUserId()))
+		r->creator == first->creator && (r->has_rows || !first->has_rows) &&
+		bifang_owns_relation(relid, GetUserId()))
 		renew_table(r, for_rows, true);
 	bifang_scratch_end(scratch);
 }

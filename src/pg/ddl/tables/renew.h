@@ -4,7 +4,8 @@
  * A new lake table has the name and the field ids that the dump gave to the foreign table, so other
  * foreign tables and mirrors still fit it. Of several foreign tables that name one lake table, the
  * widest gives it its columns and rows. If others have the same columns, they are twins, and the
- * first whose rows arrive loads it. A REST catalog chooses the field ids itself.
+ * first whose rows arrive loads it. One that is known to have rows (BifangRestoring.has_rows) goes
+ * before the widest. A REST catalog chooses the field ids itself.
  */
 #ifndef BIFANG_PG_DDL_TABLES_RENEW_H
 #define BIFANG_PG_DDL_TABLES_RENEW_H

@@ -87,6 +87,25 @@ bifang_restore_defines(Oid relid)
 	return r->state == BIFANG_RESTORING_AWAITING && r->loader == 0;
 }
 
+/* The jobs are other sessions than the one that has created the tables. */
+bool
+bifang_restore_skips_truncate(Oid relid)
+{
+	const BifangRestoring *r;
+	BifangOptions o;
+
+	if (!bifang_dump_truncates() || !bifang_binding_options(relid, &o) ||
+		!bifang_manages_outside(&o))
+		return false;
+	r = bifang_renew_state(relid);
+	if (r == NULL)
+		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+						errmsg("a restore cannot truncate table \"%s\"", get_rel_name(relid)),
+						errdetail("A restore does not replace a table of an outside catalog."),
+						errhint("If this is no restore, run RESET ALL first.")));
+	return r->creator != bifang_restoring_session();
+}
+
 /* ---- rows that are left out ---- */
 
 typedef struct Skipper

@@ -7,7 +7,8 @@
  *
  * A dump's rows go into a new lake table (renew.h). pg_dump takes the rows of a whole server or
  * none, and writes nothing for an excluded table, or with --inserts for an empty one. So the first
- * rows renew all awaiting tables of their server.
+ * rows renew all awaiting tables of their server. But those of a managed table of an outside
+ * catalog, which any dump has, renew only its like.
  *
  * With --clean, a dump drops each foreign table and creates it again, usually without rows. So its
  * DROP keeps the lake table, also of a managed table, and only that table's own rows replace it.
@@ -33,6 +34,11 @@ extern void bifang_restore_expect_catalog(void);
  * discards the rows if they must not be loaded, or else NULL. `whole_table` is true for COPY.
  */
 extern BifangSink *bifang_restore_sink(Relation rel, bool whole_table);
+/*
+ * True if the running TRUNCATE comes from a job of pg_restore, and must not reach the table because
+ * an outside catalog has it. Raises if the rows that follow would be added to the table.
+ */
+extern bool bifang_restore_skips_truncate(Oid relid);
 /*
  * Ends a table's restore state, before a change that no dump makes. In the session that has
  * restored a schema without data, the tables get empty lake tables first. While a dump's catalog is

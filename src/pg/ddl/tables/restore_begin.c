@@ -22,9 +22,11 @@ bifang_restore_creates(Oid relid)
 	const BifangDumpForm form = bifang_dump_form();
 	BifangOptions o;
 
-	if (form != BIFANG_DUMP_CREATE_FILES)
+	if (form != BIFANG_DUMP_CREATE_FILES && form != BIFANG_DUMP_CREATE_TABLE)
 		return form == BIFANG_DUMP_CREATE_LAKE;
 	bifang_options_get(relid, &o);
+	if (form == BIFANG_DUMP_CREATE_TABLE)
+		return bifang_options_outside(&o);
 	return !o.format->lake || o.location != NULL;
 }
 
@@ -64,6 +66,7 @@ bifang_restore_begin(Oid relid)
 		r.state = BIFANG_RESTORING_KEPT;
 		r.table_id = row.id;
 	}
+	r.has_rows = bifang_dump_form() == BIFANG_DUMP_CREATE_TABLE;
 	r.takes_catalog = bifang_restore_takes_catalog(relid);
 	bifang_restoring_write(&r);
 }

@@ -21,10 +21,12 @@ typedef struct Kept
 
 static List *kept_tables; /* Kept *, newest first */
 
+/* A dump's CREATE TABLE replaces no table of an outside catalog, so its DROP TABLE takes none. */
 bool
-bifang_restored_table_note(const BifangLakeTable *row, bool managed)
+bifang_restored_table_note(const BifangOptions *o, const BifangLakeTable *row, bool managed)
 {
-	const Kept kept = {row->id, GetUserId(), managed, !bifang_dump_drops_foreign_table()};
+	const Kept kept = {row->id, GetUserId(), managed,
+					   !bifang_dump_drops_foreign_table() && !bifang_options_outside(o)};
 	MemoryContext old;
 
 	if (bifang_dump_form() != BIFANG_DUMP_DROP || (kept.by_drop_table && managed))

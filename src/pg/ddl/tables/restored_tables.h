@@ -10,7 +10,8 @@
 #include "pg/catalog/tables/tables.h"
 
 /* True if a restore is dropping the foreign table. The lake table is then recorded as kept. */
-extern bool bifang_restored_table_note(const BifangLakeTable *row, bool managed);
+extern bool
+bifang_restored_table_note(const BifangOptions *o, const BifangLakeTable *row, bool managed);
 /* Is the foreign table being restored in the place of a managed one, which the current user has
  * dropped in this session? */
 extern bool bifang_restored_table_has(Oid relid, const BifangLakeTable *row);
@@ -20,7 +21,7 @@ extern bool bifang_restored_table_has(Oid relid, const BifangLakeTable *row);
  */
 extern bool bifang_restored_table_was_managed(const BifangLakeTable *row);
 /* Raises if a script binds a new foreign table to the rows of a managed one that it has dropped. */
-extern void bifang_restored_table_check(const BifangLakeTable *row);
+extern void bifang_restored_table_check(const BifangOptions *o, const BifangLakeTable *row);
 
 /* True if a dump's DROP TABLE in this session has left the lake table, which was not managed. */
 extern bool bifang_restored_table_is_replaced(const BifangLakeTable *row);

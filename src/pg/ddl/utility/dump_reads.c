@@ -26,6 +26,7 @@
 #include "pg/catalog/point.h"
 #include "pg/catalog/tables/bound.h"
 #include "pg/ddl/options/table_options.h"
+#include "pg/ddl/tables/lifecycle.h"
 #include "pg/server/dump_script.h"
 #include "pg/server/encoding.h"
 #include "pg/server/lists.h"
@@ -55,7 +56,7 @@ is_dumped(Oid relid)
 	BifangOptions o;
 
 	return bifang_table_is_ours(relid) && bifang_binding_options(relid, &o) &&
-		   bifang_options_built_in(&o) &&
+		   (bifang_options_built_in(&o) || bifang_manages_outside(&o)) &&
 		   pg_class_aclcheck(relid, GetUserId(), ACL_SELECT) == ACLCHECK_OK;
 }
 

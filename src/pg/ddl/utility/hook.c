@@ -10,6 +10,15 @@
 
 PG_FUNCTION_INFO_V1(bifang_access_method);
 
+/* pg_dump -n bifang creates the schema, which the extension has brought. */
+static bool
+skip_own_schema(const BifangUtility *u, Node *stmt)
+{
+	const char *name = ((const CreateSchemaStmt *) stmt)->schemaname;
+
+	return name != NULL && strcmp(name, "bifang") == 0 && bifang_dump_form() != BIFANG_DUMP_NONE;
+}
+
 static const struct
 {
 	NodeTag tag;
@@ -17,8 +26,10 @@ static const struct
 } translations[] = {{T_CreateStmt, bifang_utility_create},
 					{T_CreateForeignTableStmt, bifang_utility_create_foreign},
 					{T_CreateTableAsStmt, bifang_utility_create_as},
+					{T_CreateSchemaStmt, skip_own_schema},
 					{T_ExplainStmt, bifang_utility_explain},
 					{T_DropStmt, bifang_utility_drop},
+					{T_TruncateStmt, bifang_utility_truncate},
 					{T_LockStmt, bifang_utility_lock},
 					{T_CommentStmt, bifang_utility_comment},
 					{T_AlterTableStmt, bifang_utility_alter},
@@ -42,6 +53,8 @@ bifang_utility_translation(const Node *stmt)
 	if (IsA(stmt, RenameStmt) && ((const RenameStmt *) stmt)->renameType == OBJECT_ROLE)
 		return bifang_utility_roles;
 	if ((IsA(stmt, DeclareCursorStmt) || IsA(stmt, FetchStmt)) && !bifang_is_dumping())
+		return NULL;
+	if (IsA(stmt, TruncateStmt) && !bifang_dump_truncates())
 		return NULL;
 	if (bifang_repack_target(stmt) != NULL)
 		return bifang_utility_repack;

@@ -158,9 +158,10 @@ extern bool bifang_utility_complete_like(CreateStmt *stmt);
 extern bool bifang_utility_create_as(const BifangUtility *u, Node *stmt);
 extern bool bifang_utility_explain(const BifangUtility *u, Node *stmt);
 
-/* DROP, LOCK and COMMENT. See tables.c. */
+/* DROP, TRUNCATE, LOCK and COMMENT. See tables.c. */
 
 extern bool bifang_utility_drop(const BifangUtility *u, Node *stmt);
+extern bool bifang_utility_truncate(const BifangUtility *u, Node *stmt);
 extern bool bifang_utility_lock(const BifangUtility *u, Node *stmt);
 extern bool bifang_utility_comment(const BifangUtility *u, Node *stmt);
 

@@ -1,5 +1,5 @@
 /*
- * pg/ddl/utility/tables.c: DROP TABLE, LOCK TABLE and COMMENT ON TABLE for our foreign tables.
+ * pg/ddl/utility/tables.c: DROP, LOCK, TRUNCATE and COMMENT ON TABLE for our foreign tables.
  */
 #include "pg/ddl/utility/internal.h"
 
@@ -16,6 +16,7 @@
 #include "utils/syscache.h"
 
 #include "pg/catalog/option/options.h"
+#include "pg/ddl/tables/restore.h"
 #include "pg/server/lists.h"
 #include "pg/server/version.h"
 
@@ -195,4 +196,15 @@ bifang_utility_lock(const BifangUtility *u, Node *stmt)
 			bifang_utility_pass_part(u, lock);
 	}
 	return true;
+}
+
+/* ---- TRUNCATE ---- */
+
+/* A skipped one takes no lock, because another job may be about to give the table a lake table. */
+bool
+bifang_utility_truncate(const BifangUtility *u, Node *stmt)
+{
+	const Oid relid = bifang_utility_table(linitial(((TruncateStmt *) stmt)->relations));
+
+	return OidIsValid(relid) && bifang_restore_skips_truncate(relid);
 }

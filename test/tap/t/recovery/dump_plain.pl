@@ -125,6 +125,22 @@ fresh('copy');
 is(complaints('pg_dump --exclude-table-data=a.keyed shop | psql -Xq copy') . said('copy', q{SELECT count(*) FROM a.keyed; SELECT count(*) FROM z.keyed}), "0\n10", '--exclude-table-data');
 like(said('copy', "SET search_path = a; $consumed"), qr/ERROR/x, '... after which a consumer fails');
 
+# The schema "bifang" brings the consumers of the chosen tables.
+fresh('whole');
+complaints('pg_restore -d whole custom');
+sql('whole', q{SELECT bifang.create_consumer('z.keyed', 'foreign_reader'); INSERT INTO z.keyed VALUES (12, 'foreign row');
+	CREATE FOREIGN TABLE z.orphan (v text) SERVER renamed; INSERT INTO z.orphan VALUES ('foreign row'); DROP FOREIGN TABLE z.orphan});
+for my $options ('-n a -n bifang', q{-t a.keyed -t 'bifang.*'})
+{
+	complaints("pg_dump -f chosen $options whole");
+	is(join(q{,}, slurp_file("$dir/chosen") =~ /^.*(?:foreign[ _]r|\Q${\ unpack 'H*', 'foreign row' }\E|orphan|nested|metadata[.]json).*$/gmx), q{}, "$options has nothing of other tables");
+	fresh('copy');
+	sql('copy', ($lake =~ s/SERVER[ ]lake/SERVER renamed/rx) . ($options =~ /^-t/x ? 'CREATE SCHEMA a' : q{}));
+	is(complaints('psql -Xq -f chosen copy') . said('copy', qq{SET search_path = a; $consumed; INSERT INTO keyed VALUES (11); $consumed;
+		SELECT count(*) FROM bifang.consume(NULL::keyed, 'unread')}), "0\n1\n10", '... and its consumers come back');
+}
+like(dump_of("$_ whole"), qr/orphan/x, "$_ has a lake table of the schema that has no foreign table") for '-n z -n bifang', '-N a';
+
 # ---- what a dump cannot have
 
 fresh('odd');
@@ -205,7 +221,7 @@ $standby->stop;
 my $wait = q{DO $$ BEGIN FOR i IN 1 .. 600 LOOP
 	EXIT WHEN EXISTS (SELECT FROM bifang.work WHERE kind = 'ingest' AND ended_at IS NOT NULL); PERFORM pg_sleep(0.1); END LOOP; END $$;};
 append_to_file("$dir/slow", $mirrored =~ s/^(COPY[ ]public[.]m[ ].*?^\\[.]\n)(.*^COPY[ ]public[.]source[ ].*?^\\[.]\n)/$2$wait\n$1/msrx);
-sql('postgres', "DROP DATABASE $_") for qw(shop standing mirrored);
+sql('postgres', "DROP DATABASE $_") for qw(shop standing whole mirrored);
 fresh('copy');
 $node->append_conf('postgresql.conf', "bifang.worker = on\nbifang.worker_naptime = 1\nmax_worker_processes = 20");
 $node->restart;
