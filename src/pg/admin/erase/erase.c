@@ -9,8 +9,7 @@
  *   3. Wait for the transactions and consumers that need an earlier state.
  *   4. Expire the earlier snapshots, release the ledgers, purge the key index, and list the files
  *      that nothing references. If anything older has stayed, begin again at 1.
- *   5. Wait for the transactions that have not seen that, and remove the files, until none is
- * there.
+ *   5. Wait for the transactions that have not seen that, and remove the files for good.
  *
  * Then, once for the call (records.c):
  *
@@ -25,6 +24,8 @@
 #include "pg/admin/erase/internal.h"
 
 #include "access/xact.h"
+#include "catalog/pg_class.h"
+#include "catalog/pg_inherits.h"
 #include "miscadmin.h"
 #include "storage/latch.h"
 #include "storage/proc.h"
@@ -298,6 +299,20 @@ erase_in_database(BifangErasure *e)
 
 /* ---- the call ---- */
 
+static void
+refuse_other_partitions(Oid parent, const List *tables)
+{
+	bifang_foreach_oid (relid, find_all_inheritors(parent, NoLock, NULL))
+		if (get_rel_relkind(parent) == RELKIND_PARTITIONED_TABLE &&
+			get_rel_relkind(relid) != RELKIND_PARTITIONED_TABLE && !list_member_oid(tables, relid))
+			ereport(ERROR,
+					(errcode(ERRCODE_WRONG_OBJECT_TYPE),
+					 errmsg("cannot erase rows of \"%s\"", get_rel_name(parent)),
+					 errdetail("Its partition \"%s\" is no lake table.", get_rel_name(relid)),
+					 errhint("Call bifang.erase() for each lake partition, and run VACUUM "
+							 "FULL on each heap partition.")));
+}
+
 /* No partition is changed before all were checked. */
 static bool
 list_tables(BifangErasure *e)
@@ -305,6 +320,7 @@ list_tables(BifangErasure *e)
 	const List *tables = bifang_tables_of(e->relid);
 	MemoryContext caller;
 
+	refuse_other_partitions(e->relid, tables);
 	bifang_foreach_oid (relid, tables)
 		bifang_erase_check(relid);
 	caller = MemoryContextSwitchTo(e->cxt);

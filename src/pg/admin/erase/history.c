@@ -14,6 +14,7 @@
 #include "iceberg/spec/shared.h"
 #include "options/combinations.h"
 #include "pg/catalog/cache.h"
+#include "pg/catalog/dropped.h"
 #include "pg/catalog/log/ledgers.h"
 #include "pg/catalog/tables/archive.h"
 #include "pg/maintain/amend.h"
@@ -96,6 +97,24 @@ check_table(const BifangTable *t)
 			check_place(t, f->path);
 }
 
+/* A restore with --clean leaves such a table, and it has the same rows. */
+static void
+warn_of_namesakes(const BifangLakeTable *row)
+{
+	bifang_foreach (const BifangDropped, d, bifang_dropped_tables())
+		if (strcmp(d->table.catalog, row->catalog) == 0 && strcmp(d->table.ns, row->ns) == 0 &&
+			strcmp(d->table.name, row->name) == 0)
+		{
+			ereport(
+				WARNING,
+				(errmsg("a dropped table of the name %s.%s keeps its rows", row->ns, row->name),
+				 errdetail("It is another table, and stays until bifang.garbage_grace has "
+						   "passed."),
+				 errhint("To erase rows there too, bring it back with bifang.undrop_table().")));
+			return;
+		}
+}
+
 void
 bifang_erase_check(Oid relid)
 {
@@ -105,6 +124,7 @@ bifang_erase_check(Oid relid)
 	LockRelationOid(relid, BIFANG_WORK_LOCK);
 	bifang_commit_open(relid, &t);
 	check_table(&t);
+	warn_of_namesakes(&t.row);
 }
 
 void

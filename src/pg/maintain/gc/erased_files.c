@@ -188,8 +188,7 @@ remove_files(Removal *r, const BifangErasedFiles *found, const List *unnamed)
 	return last;
 }
 
-/* A table that has moved to another warehouse has a new uuid. Release 0.6 did not record the old
- * one, so the table's name counts too. */
+/* A table that has moved to another warehouse has a new uuid. */
 static bool
 is_of_table(const BifangTable *t, const char *dir)
 {
@@ -203,8 +202,7 @@ is_of_table(const BifangTable *t, const char *dir)
 			BIFANG_MARK_READ)
 		return false;
 	return strcmp(mark.uuid, t->uuid) == 0 ||
-		   (former != NULL && mark.uuid[0] != '\0' && strstr(former, mark.uuid) != NULL) ||
-		   (strcmp(mark.ns, t->row.ns) == 0 && strcmp(mark.name, t->row.name) == 0);
+		   (former != NULL && mark.uuid[0] != '\0' && strstr(former, mark.uuid) != NULL);
 }
 
 /* A marker goes with the last part of its directory, so all are read first. */

@@ -116,6 +116,11 @@ complaints("ALTER SERVER lake OPTIONS (SET warehouse '$second'); SELECT bifang.m
 is(sql(q{DELETE FROM relocated WHERE id = 70; CALL bifang.erase('relocated'); SELECT id FROM relocated}) . copies(70), 710,
 	'the former warehouse loses the row too, also after a rename');
 
+sql(q{CREATE TABLE mixed (i int) PARTITION BY LIST (i); CREATE TABLE in_lake PARTITION OF mixed FOR VALUES IN (1) USING bifang; CREATE TABLE in_heap PARTITION OF mixed DEFAULT});
+like(complaints(q{CALL bifang.erase('mixed')}), qr/ERROR.*"in_heap"[ ]is[ ]no[ ]lake[ ]table/sx, 'a heap partition is not passed over');
+sql(q{CREATE TABLE twice (i int) USING bifang; DROP TABLE twice; CREATE TABLE twice (i int) USING bifang});
+like(complaints(q{CALL bifang.erase('twice')}), qr/WARNING.*dropped[ ]table[ ]of[ ]the[ ]name/sx, 'nor is a dropped table of the same name');
+
 is(sql(q{CREATE TABLE brief (s bytea) USING bifang; INSERT INTO brief VALUES (sha256('75')); DELETE FROM brief; CALL bifang.erase('brief'); TABLE brief}) . copies(75),
 	0, 'a table may lose its only row before any flush');
 
