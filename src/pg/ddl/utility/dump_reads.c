@@ -25,6 +25,7 @@
 #include "iceberg/table/columns.h"
 #include "pg/catalog/point.h"
 #include "pg/catalog/tables/bound.h"
+#include "pg/convert/in.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/ddl/tables/lifecycle.h"
 #include "pg/server/dump_script.h"
@@ -60,12 +61,25 @@ is_dumped(Oid relid)
 		   pg_class_aclcheck(relid, GetUserId(), ACL_SELECT) == ACLCHECK_OK;
 }
 
+/* Only a composite type can leave a member out. */
+static bool
+lacks_member(const BfField *field, Form_pg_attribute att)
+{
+	const Oid element = get_base_element_type(att->atttypid);
+	BifangColumnIn column = {.name = NameStr(att->attname)};
+
+	if (field->n_children == 0 || !type_is_rowtype(OidIsValid(element) ? element : att->atttypid))
+		return false;
+	bifang_in_prepare(&column, field, att, false);
+	return column.partial;
+}
+
 static bool
 shows_field(TupleDesc desc, const BfSchema *schema, int32 place)
 {
 	for (int i = 0; i < desc->natts; i++)
 		if (bifang_column_field(schema, TupleDescAttr(desc, i)) == place)
-			return true;
+			return !lacks_member(&schema->fields[place], TupleDescAttr(desc, i));
 	return false;
 }
 
@@ -88,7 +102,7 @@ check_shows_all(Oid relid)
 			ereport(ERROR,
 					(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 					 errmsg("cannot dump all values of table \"%s\"", get_rel_name(relid)),
-					 errdetail("It lacks the column \"%s\" of lake table %s.%s.",
+					 errdetail("It lacks the column \"%s\" of lake table %s.%s, or a member of it.",
 							   bifang_shown(schema->fields[i].name), o.ns, o.table),
 					 errhint("Add the column to the foreign table, or leave the table's rows out "
 							 "with --exclude-table-data.")));

@@ -156,6 +156,10 @@ for my $jobs (1, 3)
 		'1|2 3 hidden', "such a lake table comes back with $jobs jobs");
 }
 sql('odd', q{CREATE FOREIGN TABLE w (i int) SERVER lake OPTIONS (table 'w')});
+sql('odd', q{CREATE SCHEMA part; CREATE TYPE part.xy AS (x int, y text); CREATE TYPE part.x AS (x int); SELECT bifang.create_table('lake', 'part', 't', 'v part.xy');
+	CREATE FOREIGN TABLE part.t (v part.x) SERVER lake OPTIONS ("table" 't')});
+like(complaints('pg_dump -n part odd'), qr/"v".*or[ ]a[ ]member/x, 'a type without all members fails the dump');
+sql('odd', 'DROP SCHEMA part CASCADE');
 like(complaints("pg_dump $_ odd"), qr/lacks[ ]the[ ]column[ ]"j"/x, "a table without all columns fails pg_dump $_") for q{}, '--inserts';
 is(complaints('pg_dump --exclude-table-data=w odd'), q{}, '... unless its rows are left out');
 sql('odd', q{ALTER FOREIGN TABLE w ADD j int});
