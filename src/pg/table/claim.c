@@ -75,34 +75,6 @@ bifang_lease_await_decision(const char *place, const char *what)
 	}
 }
 
-typedef struct Relocated
-{
-	const BifangLakeTable *row;
-	bool was_empty;
-} Relocated;
-
-static void
-find_relocation(void *arg)
-{
-	Relocated *r = arg;
-	const BfIceTable *t = bifang_lake_table(CurrentMemoryContext, bifang_store_of_row(r->row),
-											r->row->metadata_location);
-	const char *value = bf_ice_property(t->metadata, BF_ICE_RELOCATED);
-
-	r->was_empty = value != NULL && strcmp(value, BF_ICE_RELOCATED_EMPTY) == 0;
-}
-
-bool
-bifang_table_reads_original(const BifangLakeTable *row)
-{
-	Relocated r = {row, false};
-
-	if (bf_location_original_length(bifang_table_directory(row->metadata_location)) == 0)
-		return false;
-	(void) bifang_attempt(find_relocation, &r);
-	return !r.was_empty;
-}
-
 /* Makes a metadata file in another directory the table's, and opens the table there. */
 static void
 reopen(BifangTable *t, const char *path)

@@ -58,6 +58,12 @@ static List *services = NIL;
 
 /* Handing over --------------------------------------------------------------------------------- */
 
+int64
+bifang_lease_interval_us(void)
+{
+	return bifang_lease_timeout_s * USECS_PER_SEC / BF_LEASE_SILENT_LOOKS;
+}
+
 static BfStore *
 store_of(const char *packed, size_t n)
 {

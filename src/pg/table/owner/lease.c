@@ -12,13 +12,16 @@
 #include "utils/timestamp.h"
 
 #include "base/names.h"
+#include "iceberg/commit/relocate.h"
 #include "iceberg/spec/location.h"
+#include "pg/catalog/cache.h"
 #include "pg/catalog/identity.h"
 #include "pg/catalog/log/ledgers.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/show.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/walls.h"
+#include "pg/server/attempt.h"
 #include "pg/server/changed.h"
 #include "pg/server/lists.h"
 #include "pg/server/remove.h"
@@ -270,6 +273,36 @@ bifang_leases_begin_missing(void)
 		warehouses = lappend(warehouses, pstrdup(o.warehouse));
 	}
 	return warehouses;
+}
+
+/* Copies --------------------------------------------------------------------------------------- */
+
+typedef struct Relocated
+{
+	const BifangLakeTable *row;
+	bool was_empty;
+} Relocated;
+
+static void
+find_relocation(void *arg)
+{
+	Relocated *r = arg;
+	const BfIceTable *t = bifang_lake_table(CurrentMemoryContext, bifang_store_of_row(r->row),
+											r->row->metadata_location);
+	const char *value = bf_ice_property(t->metadata, BF_ICE_RELOCATED);
+
+	r->was_empty = value != NULL && strcmp(value, BF_ICE_RELOCATED_EMPTY) == 0;
+}
+
+bool
+bifang_table_reads_original(const BifangLakeTable *row)
+{
+	Relocated r = {row, false};
+
+	if (bf_location_original_length(bifang_table_directory(row->metadata_location)) == 0)
+		return false;
+	(void) bifang_attempt(find_relocation, &r);
+	return !r.was_empty;
 }
 
 /* The view ------------------------------------------------------------------------------------- */

@@ -68,6 +68,9 @@ extern List *bifang_leases_begin_missing(void);
 /* Returns a directory name that is unique to the owner in an ownership marker. */
 extern char *bifang_lease_id(const BfOwnerMarker *m);
 
+/* True if the table writes into a copy's directory, and may need files from outside of it. */
+extern bool bifang_table_reads_original(const struct BifangLakeTable *row);
+
 /* ---- promoted servers and copies (../claim.c) ---- */
 
 /* True if the worker is about to decide which server owns the warehouse at `place`. */
@@ -78,13 +81,12 @@ extern bool bifang_lease_is_undecided(const char *place);
  */
 extern void bifang_lease_await_decision(const char *place, const char *what);
 
-/* True if the table writes into a copy's directory, and may need files from outside of it. */
-extern bool bifang_table_reads_original(const struct BifangLakeTable *row);
+/* ---- the keeper (keeping.c) ---- */
+
+/* Returns the time between two looks at a lease. */
+extern int64 bifang_lease_interval_us(void);
 
 /* ---- changes of the holder (succession.c) ---- */
-
-/* Returns the time between two checks of a lease by the worker. */
-extern int64 bifang_lease_interval_us(void);
 
 typedef struct BifangLease BifangLease;
 

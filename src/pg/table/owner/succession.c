@@ -26,12 +26,6 @@
 #include "pg/server/version.h"
 #include "pg/table/owner/owner.h"
 
-int64
-bifang_lease_interval_us(void)
-{
-	return bifang_lease_timeout_s * USECS_PER_SEC / BF_LEASE_SILENT_LOOKS;
-}
-
 /* Taking a term -------------------------------------------------------------------------------- */
 
 /* Marks a ledger's directory as this node's, if it is shared and was the former holder's. */

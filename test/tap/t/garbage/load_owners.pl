@@ -60,8 +60,8 @@ my $commit_files = commit_files();
 $node->safe_psql('restored', q{ALTER FOREIGN TABLE t OPTIONS (ADD freshness '1')});
 start_worker($node);
 $node->poll_query_until('restored', q{SELECT failing IS NOT NULL OR unpublished_rows = 0 FROM bifang.lag WHERE table_name = 't'});
-like($node->safe_psql('restored', q{SELECT alert, failing, problem FROM bifang.lag WHERE table_name = 't'}), qr/^stopped[|][|]it[ ]is[ ]a[ ]copy/x,
-	q{the worker of a restored dump flushes, with an alert});
+is($node->safe_psql('restored', q{SELECT alert, failing, problem FROM bifang.lag WHERE table_name = 't'}), '||',
+	q{the worker of a restored dump flushes a table that was empty in it, without an alert});
 is(commit_files(), $commit_files, q{... outside of the original's directories});
 $node->safe_psql('postgres', $garbage);
 $commit_files = commit_files();
