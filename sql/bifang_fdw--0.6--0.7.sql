@@ -52,6 +52,9 @@ CREATE INDEX stored_file_idx ON bifang.stored_file (path, stored_at, part);
 COMMENT ON TABLE bifang.stored_file IS 'The files of the embedded warehouse, each in parts that fill a page.';
 REVOKE ALL ON bifang.stored_file FROM PUBLIC;
 SELECT pg_catalog.pg_extension_config_dump('bifang.stored_file', '');
+CREATE TRIGGER on_restore AFTER INSERT ON bifang.stored_file
+	FOR EACH ROW WHEN (NEW.part = 0) EXECUTE FUNCTION bifang.on_restore();
+ALTER TABLE bifang.stored_file ENABLE ALWAYS TRIGGER on_restore;
 CREATE TRIGGER guard_restore BEFORE INSERT ON bifang.stored_file FOR EACH STATEMENT EXECUTE FUNCTION bifang.guard_restore();
 
 COMMENT ON FUNCTION bifang.lag_danger(regclass) IS

@@ -623,6 +623,9 @@ CREATE TRIGGER on_restore AFTER INSERT ON bifang.ledger
 	FOR EACH STATEMENT EXECUTE FUNCTION bifang.on_restore();
 CREATE TRIGGER on_restore AFTER INSERT ON bifang.job
 	FOR EACH STATEMENT EXECUTE FUNCTION bifang.on_restore();
+CREATE TRIGGER on_restore AFTER INSERT ON bifang.stored_file
+	FOR EACH ROW WHEN (NEW.part = 0) EXECUTE FUNCTION bifang.on_restore();
+ALTER TABLE bifang.stored_file ENABLE ALWAYS TRIGGER on_restore;
 
 -- Bad records of fed tables -----------------------------------------------------------------------
 

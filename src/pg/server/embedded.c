@@ -1,7 +1,7 @@
 /*
  * pg/server/embedded.c: where the embedded warehouse's directories are; see embedded.h.
  */
-#include "pg/server/embedded_internal.h"
+#include "pg/server/embedded.h"
 
 #include <glob.h>
 #include <unistd.h>
@@ -131,7 +131,7 @@ bifang_embedded_databases(void)
 }
 
 void
-bifang_embedded_init(void)
+bifang_embedded_discard_stale(void)
 {
 	if (!process_shared_preload_libraries_in_progress ||
 		(access(STANDBY_SIGNAL_FILE, F_OK) != 0 && access(RECOVERY_SIGNAL_FILE, F_OK) != 0 &&

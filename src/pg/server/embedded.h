@@ -16,8 +16,9 @@
  *
  * 1. The directory has no part of a file: a file is published by a rename, also when it is filled.
  * 2. Only a transaction that has not committed leaves a file that differs from its rows. Nothing
- *    names such a file on that server. Another primary may give its name to other bytes, so a
- * server that starts as a standby or from a backup discards the directories.
+ *    names such a file on that server, but another primary may give its name to other bytes. So a
+ *    server that starts as a standby or from a backup discards the directories, and a dump's rows
+ *    displace the cached files.
  * 3. No transaction waits for another one's rows. Two that store a file at once leave two copies,
  *    which a reader tells apart by `stored_at`.
  */
@@ -49,6 +50,11 @@ extern List *bifang_files_below(const char *dir);
 /* Returns the OIDs of the databases that have a directory. */
 extern List *bifang_embedded_databases(void);
 /* Discards the directories of all databases if the server starts as a standby or from a backup. */
+extern void bifang_embedded_discard_stale(void);
+
+/* ---- the host (embedded_host.c) ---- */
+
+/* Once, when the library is loaded. */
 extern void bifang_embedded_init(void);
 
 /* ---- the table (embedded_rows.c) ---- */
@@ -67,6 +73,8 @@ extern bool bifang_embedded_store_as(const char *from, const char *path);
 extern void bifang_embedded_fill_all(const char *dir);
 /* Returns an unused directory for a table. */
 extern char *bifang_embedded_new_directory(void);
+/* A restore has brought rows for this path, so a cached file of that name is outdated. */
+extern void bifang_embedded_displace(const char *path);
 /* Removes the cached files below a directory that have rows, so that they are written again. */
 extern void bifang_embedded_discard(const char *dir);
 /* Removes the cached files that have no rows. Only for a standby, where no transaction writes. */

@@ -14,6 +14,7 @@
 #include "miscadmin.h"
 
 #include "base/names.h"
+#include "lake/write/file_names.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/host_internal.h"
@@ -153,6 +154,20 @@ evict(const char *path)
 				(errcode_for_file_access(), errmsg("could not remove file \"%s\": %m", path)));
 }
 
+/* The ownership marker stands for its whole directory, whose other files may have no rows now. */
+void
+bifang_embedded_displace(const char *path)
+{
+	char *dir = pstrdup(path);
+
+	get_parent_directory(dir);
+	if (strcmp(bf_path_name(path), BF_OWNER_FILE) != 0)
+		evict(path);
+	else
+		bifang_foreach (const char, cached, bifang_files_below(dir))
+			evict(cached);
+}
+
 void
 bifang_embedded_discard(const char *dir)
 {
@@ -196,8 +211,8 @@ bifang_embedded_serve_threads(void)
 	BifangMiss miss;
 	bool is_open;
 
-	if (likely(request.state != REQUEST_OPEN) || is_filling || !IsTransactionState() ||
-		!INTERRUPTS_CAN_BE_PROCESSED())
+	if (likely(request.state != REQUEST_OPEN) || bifang_host_is_on_thread() || is_filling ||
+		!IsTransactionState() || !INTERRUPTS_CAN_BE_PROCESSED())
 		return;
 	pthread_mutex_lock(&request.lock);
 	is_open = request.state == REQUEST_OPEN;

@@ -39,6 +39,7 @@
 #include "pg/server/cache.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
+#include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/server/host_internal.h"
 #include "pg/server/roles.h"
@@ -245,6 +246,8 @@ try_write_file(const char *path, const char *key)
 
 		heap_deform_tuple(row, RelationGetDescr(t.rel), values, nulls);
 		is_whole = add_part(&copy, path, values);
+		if (is_whole && TransactionIdIsCurrentTransactionId(HeapTupleHeaderGetXmin(row->t_data)))
+			bifang_remove_on_abort(path, 0);
 	}
 	systable_endscan_ordered(scan);
 	close_table(t);

@@ -15,7 +15,6 @@
 #include "utils/timestamp.h"
 
 #include "base/notices.h"
-#include "pg/server/embedded_internal.h"
 #include "pg/server/error.h"
 #include "pg/server/host_internal.h"
 
@@ -110,15 +109,14 @@ cancel_for_waiters(void)
 /* A cancel and a termination stop the core and are raised by its caller. Other interrupts, such as
  * barriers, recovery conflicts and the check of the client's connection, are served here, because
  * most of them let the work go on. Where interrupts are held off, nothing stops. */
-static bool
-host_cancelled(const BfHost *h)
+bool
+bifang_host_cancelled(const BfHost *h)
 {
 	(void) h;
 	if (thread_cancelled != NULL)
 		return atomic_load_explicit(thread_cancelled, memory_order_relaxed);
 	if (unlikely(watch.gave_way != NULL) && INTERRUPTS_CAN_BE_PROCESSED())
 		cancel_for_waiters();
-	bifang_embedded_serve_threads();
 	if (likely(!InterruptPending) || !INTERRUPTS_CAN_BE_PROCESSED())
 		return false;
 	if (!QueryCancelPending && !ProcDiePending && !interrupts_deferred && IsTransactionState())
@@ -148,13 +146,13 @@ static BfHost host = {
 	.sync_dir = bifang_host_sync_dir,
 	.now_us = host_now_us,
 	.random = host_random,
-	.cancelled = host_cancelled,
+	.cancelled = bifang_host_cancelled,
 };
 
-void
-bifang_host_lend(const BfThreads *threads)
+BfHost *
+bifang_host_to_extend(void)
 {
-	host.threads = threads;
+	return &host;
 }
 
 const BfHost *

@@ -14,7 +14,6 @@
 
 #include "base/durable_dirs.h"
 #include "base/names.h"
-#include "pg/server/embedded_internal.h"
 #include "pg/server/syscalls.h"
 
 static BfPathKind
@@ -27,16 +26,10 @@ BfStatus
 bifang_host_stat(const BfHost *h, const char *path, BfPathInfo *info, BfError *err)
 {
 	struct stat st;
-	bool is_found = stat(path, &st) == 0;
 
 	(void) h;
 	memset(info, 0, sizeof *info);
-	if (!is_found && errno == ENOENT && bifang_is_embedded(path))
-	{
-		BF_TRY(bifang_embedded_fill(path, BIFANG_MISS_PATH, err));
-		is_found = stat(path, &st) == 0;
-	}
-	if (!is_found)
+	if (stat(path, &st) != 0)
 	{
 		if (errno != ENOENT && errno != ENOTDIR)
 			return bf_error_errno(err, errno, path, "stat");
@@ -103,11 +96,9 @@ bifang_host_raw_list(const BfHost *h, const char *dir, BfListEntry each, void *a
 {
 	BfArena *a = bf_arena_new(h, "directory", SIZE_MAX / 4);
 	BfNames names = {0};
-	BfStatus st = a != NULL ? bifang_embedded_fill(dir, BIFANG_MISS_ENTRIES, err)
-							: bf_error(err, BF_ERR_NOMEM, "out of memory");
+	BfStatus st =
+		a != NULL ? read_names(a, dir, &names, err) : bf_error(err, BF_ERR_NOMEM, "out of memory");
 
-	if (st == BF_OK)
-		st = read_names(a, dir, &names, err);
 	if (st == BF_OK)
 		st = list_visit(h, dir, &names, each, arg, err);
 	bf_arena_free(a);
@@ -248,16 +239,15 @@ bifang_host_rename(const BfHost *h, const char *from, const char *to, BfError *e
 	(void) h;
 	if (rename(from, to) != 0)
 		return bf_error_errno(err, errno, from, "rename");
-	return bifang_embedded_note_written(to, err);
+	return BF_OK;
 }
 
 BfStatus
 bifang_host_rename_new(const BfHost *h, const char *from, const char *to, BfError *err)
 {
 	(void) h;
-	BF_TRY(bifang_embedded_fill(to, BIFANG_MISS_PATH, err));
 	if (bifang_rename_no_replace(from, to))
-		return bifang_embedded_note_written(to, err);
+		return BF_OK;
 	if (errno == EEXIST)
 	{
 		bf_error(err, BF_ERR_CONFLICT, "file exists already");
@@ -272,7 +262,7 @@ bifang_host_unlink(const BfHost *h, const char *path, BfError *err)
 	(void) h;
 	if (unlink(path) != 0 && errno != ENOENT)
 		return bf_error_errno(err, errno, path, "remove file");
-	return bifang_embedded_note_removed(path, err);
+	return BF_OK;
 }
 
 BfStatus

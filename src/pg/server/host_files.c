@@ -16,7 +16,6 @@
 #include "utils/wait_event.h"
 
 #include "io/output.h"
-#include "pg/server/embedded_internal.h"
 
 BfStatus
 bifang_host_check_regular(int fd, const char *path, BfError *err)
@@ -48,11 +47,6 @@ bifang_host_open(const BfHost *h, const char *path, BfOpenMode mode, int *file, 
 		case BF_OPEN_CREATE_NEW: flags |= O_RDWR | O_CREAT | O_EXCL; break;
 	}
 	opened = PathNameOpenFile(path, flags);
-	if (opened < 0 && errno == ENOENT && mode == BF_OPEN_READ && bifang_is_embedded(path))
-	{
-		BF_TRY(bifang_embedded_fill(path, BIFANG_MISS_PATH, err));
-		opened = PathNameOpenFile(path, flags);
-	}
 	if (opened < 0)
 	{
 		int e = errno;

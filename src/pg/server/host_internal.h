@@ -77,7 +77,9 @@ extern void bifang_host_leave_region(void);
 extern bool bifang_host_is_on_thread(void);
 /* While deferred, `cancelled` serves no interrupt and reports only cancels and terminations. */
 extern void bifang_host_defer_interrupts(bool deferred);
-extern void bifang_host_lend(const BfThreads *threads);
+extern bool bifang_host_cancelled(const BfHost *h);
+/* For threads.c and embedded_host.c, which set some of its members when the library is loaded. */
+extern BfHost *bifang_host_to_extend(void);
 
 /*
  * host_modes.c: the directories below which the host creates files with another mode than the

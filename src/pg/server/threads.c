@@ -191,7 +191,7 @@ bifang_threads_init(void)
 	static const BfHelpers helpers = {spare, run};
 	static const BfThreads threads = {start, join, &helpers};
 
-	bifang_host_lend(&threads);
+	bifang_host_to_extend()->threads = &threads;
 }
 
 /* ---- files ---- */
@@ -235,6 +235,13 @@ read_at(const BfHost *h, int file, int64_t pos, void *buf, size_t len, BfError *
 	return bifang_host_read_with(pread, file, pos, buf, len, err);
 }
 
+static BfStatus
+list(const BfHost *h, const char *dir, BfListEntry each, void *arg, BfError *err)
+{
+	BF_TRY(bifang_embedded_fill(dir, BIFANG_MISS_ENTRIES, err));
+	return bifang_host_raw_list(h, dir, each, arg, err);
+}
+
 static void
 release_files(void *arg)
 {
@@ -261,7 +268,7 @@ bifang_thread_arena(MemoryContext cxt, const char *name, size_t bytes_max)
 		host.file_size = file_size;
 		host.data_end = bifang_host_raw_data_end;
 		host.read_at = read_at;
-		host.list = bifang_host_raw_list;
+		host.list = list;
 	}
 	release = MemoryContextAllocZero(cxt, sizeof *release);
 	release->func = release_files;

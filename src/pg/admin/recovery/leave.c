@@ -216,8 +216,12 @@ bifang_on_drop_extension(PG_FUNCTION_ARGS)
 	bifang_catalog_visit_tables(publish_deletes, NULL);
 	tell_ledgers();
 	bifang_catalog_visit_tables(tell_table, &s);
-	/* The directory is all that stays of an embedded warehouse. */
-	bifang_embedded_fill_all(bifang_embedded_root());
+	/* The directory is all that stays of an embedded warehouse, unless a restore replaces it. */
+	bifang_embedded_store_changes();
+	if (bifang_dump_form() == BIFANG_DUMP_DROP)
+		bifang_embedded_discard(bifang_embedded_root());
+	else
+		bifang_embedded_fill_all(bifang_embedded_root());
 	if (s.n > 0 && bifang_catalog_is_adopted())
 		bifang_mark_set_last_ledger(bifang_catalog_new_ledger_id());
 	if (s.n > 0)

@@ -39,6 +39,8 @@
 #include "pg/ddl/tables/writers.h"
 #include "pg/server/attempt.h"
 #include "pg/server/dump_script.h"
+#include "pg/server/embedded.h"
+#include "pg/server/encoding.h"
 #include "pg/server/lists.h"
 #include "pg/server/spi.h"
 
@@ -110,6 +112,23 @@ follow_version(const char *version)
 	assume_release(release);
 }
 
+static void
+displace_cached_file(const TriggerData *trigger)
+{
+	const char *below;
+	char *path;
+
+	if (!TRIGGER_FIRED_FOR_ROW(trigger->tg_event) ||
+		RelationGetRelid(trigger->tg_relation) != bifang_rows_relid("stored_file"))
+		return;
+	below = SPI_getvalue(trigger->tg_trigtuple, RelationGetDescr(trigger->tg_relation), 1);
+	path = psprintf("%s/%s", bifang_embedded_root(), bifang_to_utf8(below));
+	if (strstr(path, "/../") != NULL)
+		ereport(ERROR, (errcode(ERRCODE_DATA_CORRUPTED),
+						errmsg("path \"%s\" leaves the embedded warehouse", below)));
+	bifang_embedded_displace(path);
+}
+
 /* Fires before each row of bifang.release, which it leaves out, and after other statements. */
 Datum
 bifang_on_restore(PG_FUNCTION_ARGS)
@@ -121,6 +140,11 @@ bifang_on_restore(PG_FUNCTION_ARGS)
 		ereport(ERROR, (errcode(ERRCODE_E_R_I_E_TRIGGER_PROTOCOL_VIOLATED),
 						errmsg("bifang.on_restore() must be called as trigger")));
 	table = RelationGetRelationName(trigger->tg_relation);
+	if (strcmp(table, "stored_file") == 0)
+	{
+		displace_cached_file(trigger);
+		return PointerGetDatum(NULL);
+	}
 	if (!superuser() || IsBinaryUpgrade)
 		return PointerGetDatum(NULL);
 	if (strcmp(table, "ledger") == 0 || strcmp(table, "job") == 0)

@@ -147,6 +147,29 @@ is(cached($primary), $before, q{the template's files are as they were});
 sql($primary, 'DROP DATABASE tenant');
 ok(!-e $of_tenant, 'DROP DATABASE removes the cache');
 
+# ---- a restore over a database that has given the same names to other files ----
+
+{
+	local $ENV{PGOPTIONS} = '-c bifang.dump_rows=off';
+	my $dump = $primary->basedir . '/dump';
+	my $offload = q{SELECT bifang.roll('r'); SELECT bifang.offload('r')};
+
+	sql($primary, 'CREATE DATABASE one');
+	$primary->safe_psql('one', 'CREATE EXTENSION bifang_fdw; CREATE SERVER lake FOREIGN DATA WRAPPER bifang_fdw; CREATE TABLE r (i int) USING bifang');
+	sql($primary, 'CREATE DATABASE two TEMPLATE one');
+	$primary->safe_psql('one', "INSERT INTO r VALUES (1); $offload");
+	system_or_bail('pg_dump', '-Fc', '-f', $dump, $primary->connstr('one'));
+	$primary->safe_psql('two', "INSERT INTO r VALUES (2); $offload; DROP EXTENSION bifang_fdw CASCADE; DROP SCHEMA bifang");
+	system_or_bail('pg_restore', '-d', $primary->connstr('two'), $dump);
+	is($primary->safe_psql('two', 'TABLE r'), 1, q{a dump's files displace the cached ones});
+	system_or_bail('pg_dump', '-Fc', '-s', '-f', $dump, $primary->connstr('one'));
+	system_or_bail('pg_restore', '--clean', '-d', $primary->connstr('two'), $dump);
+	$database = 'two';
+	unlike(cached($primary), qr/bfo/x, 'a restore with --clean leaves no file of the former tables');
+	$database = 'postgres';
+	sql($primary, "DROP DATABASE $_") for qw(one two);
+}
+
 # ---- a base backup under load, and a failover ----
 
 my $now = 'SELECT pg_current_wal_insert_lsn()';
