@@ -33,6 +33,7 @@
 #include "pg/maintain/lake.h"
 #include "pg/maintain/portion.h"
 #include "pg/maintain/release.h"
+#include "pg/server/embedded.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
@@ -197,14 +198,14 @@ bifang_roll(PG_FUNCTION_ARGS)
 
 /* <offload directory>/<ledger>.bfo; a copy that a lost transaction left there keeps its name. In a
  * store the time is the number of the attempt: a name must never come again, since caches know an
- * object by it. */
+ * object by it. So does a standby's cache of the embedded warehouse. */
 static char *
 offload_path(const BifangTable *t, int64 ledger_id)
 {
 	const BfHost *host = bifang_host();
 	const char *dir = bifang_table_offload_dir(t->ice);
 
-	if (bf_is_uri(dir))
+	if (bf_is_uri(dir) || bifang_is_embedded(dir))
 		return psprintf("%s/" INT64_FORMAT "-" INT64_FORMAT ".bfo", dir, ledger_id,
 						(int64) host->now_us(host));
 	for (int attempt = 0;; attempt++)
