@@ -87,7 +87,8 @@ bifang_restore_defines(Oid relid)
 	return r->state == BIFANG_RESTORING_AWAITING && r->loader == 0;
 }
 
-/* The jobs are other sessions than the one that has created the tables. */
+/* The jobs are other sessions than the one that has created the tables. That one may be a user's,
+ * or a job's behind a pooler. */
 bool
 bifang_restore_skips_truncate(Oid relid)
 {
@@ -98,12 +99,12 @@ bifang_restore_skips_truncate(Oid relid)
 		!bifang_manages_outside(&o))
 		return false;
 	r = bifang_renew_state(relid);
-	if (r == NULL)
+	if (r == NULL || r->creator == bifang_restoring_session())
 		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 						errmsg("a restore cannot truncate table \"%s\"", get_rel_name(relid)),
 						errdetail("A restore does not replace a table of an outside catalog."),
 						errhint("If this is no restore, run RESET ALL first.")));
-	return r->creator != bifang_restoring_session();
+	return true;
 }
 
 /* ---- rows that are left out ---- */

@@ -19,13 +19,13 @@
 #include "utils/acl.h"
 #include "utils/guc.h"
 #include "utils/lsyscache.h"
+#include "utils/typcache.h"
 #include "utils/portal.h"
 #include "utils/snapmgr.h"
 
 #include "iceberg/table/columns.h"
 #include "pg/catalog/point.h"
 #include "pg/catalog/tables/bound.h"
-#include "pg/convert/in.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/ddl/tables/lifecycle.h"
 #include "pg/server/dump_script.h"
@@ -63,15 +63,27 @@ is_dumped(Oid relid)
 
 /* Only a composite type can leave a member out. */
 static bool
-lacks_member(const BfField *field, Form_pg_attribute att)
+lacks_member(const BfField *field, Oid typid)
 {
-	const Oid element = get_base_element_type(att->atttypid);
-	BifangColumnIn column = {.name = NameStr(att->attname)};
+	const Oid element = get_base_element_type(typid);
+	int32 n_shown = 0;
+	TupleDesc desc;
 
-	if (field->n_children == 0 || !type_is_rowtype(OidIsValid(element) ? element : att->atttypid))
+	if (field->type.kind == BF_KIND_LIST)
+		return lacks_member(&field->children[0], OidIsValid(element) ? element : typid);
+	if (field->type.kind != BF_KIND_STRUCT || !type_is_rowtype(typid))
 		return false;
-	bifang_in_prepare(&column, field, att, false);
-	return column.partial;
+	desc = lookup_rowtype_tupdesc_copy(getBaseType(typid), -1);
+	for (int i = 0; i < desc->natts; i++)
+	{
+		const Form_pg_attribute att = TupleDescAttr(desc, i);
+		const int32 at = att->attisdropped ? -1
+										   : bf_fields_find(field->children, field->n_children,
+															bifang_to_utf8(NameStr(att->attname)));
+
+		n_shown += at >= 0 && !lacks_member(&field->children[at], att->atttypid);
+	}
+	return n_shown < field->n_children;
 }
 
 static bool
@@ -79,7 +91,7 @@ shows_field(TupleDesc desc, const BfSchema *schema, int32 place)
 {
 	for (int i = 0; i < desc->natts; i++)
 		if (bifang_column_field(schema, TupleDescAttr(desc, i)) == place)
-			return !lacks_member(&schema->fields[place], TupleDescAttr(desc, i));
+			return !lacks_member(&schema->fields[place], TupleDescAttr(desc, i)->atttypid);
 	return false;
 }
 
