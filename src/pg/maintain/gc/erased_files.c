@@ -201,8 +201,17 @@ is_of_table(const BifangTable *t, const char *dir)
 		bifang_mark_read(store, bf_is_table_part(dir) ? bifang_parent_of(dir) : dir, &mark) !=
 			BIFANG_MARK_READ)
 		return false;
-	return strcmp(mark.uuid, t->uuid) == 0 ||
-		   (former != NULL && mark.uuid[0] != '\0' && strstr(former, mark.uuid) != NULL);
+	if (strcmp(mark.uuid, t->uuid) == 0 ||
+		(former != NULL && mark.uuid[0] != '\0' && strstr(former, mark.uuid) != NULL))
+		return true;
+	if (strcmp(mark.ns, t->row.ns) == 0 && strcmp(mark.name, t->row.name) == 0 &&
+		strcmp(bf_path_name(dir), "data") == 0)
+		ereport(WARNING,
+				(errmsg("files of another table of the name %s.%s stay until bifang.garbage_grace "
+						"has passed",
+						t->row.ns, t->row.name),
+				 errdetail("They are this table's former files if release 0.6 has moved it.")));
+	return false;
 }
 
 /* A marker goes with the last part of its directory, so all are read first. */
