@@ -23,7 +23,7 @@ else
 	$turkish = undef;
 }
 
-my $node = new_lake('encodings');
+my $node = new_lake('encodings', options => plain_warehouse());
 my $data = $ENV{BIFANG_TEST_DATA};
 my $dir = $node->basedir . '/files';
 

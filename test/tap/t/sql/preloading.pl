@@ -76,7 +76,7 @@ is(run($state), $before, 'nothing has changed');
 
 $node->safe_psql('postgres', 'CREATE DATABASE restored');
 restart_with(q{session_preload_libraries = ''});
-like(($node->psql('restored', slurp_file("$dir/dump.sql")))[2], qr/ERROR:[^\n]*\nHINT:[^\n]*\Q$statement\E/x, 'a restore gets the same hint');
+like(($node->psql('restored', "\\i $dir/dump.sql"))[2], qr/ERROR:[^\n]*\nHINT:[^\n]*\Q$statement\E/x, 'a restore gets the same hint');
 
 # ---- what works
 

@@ -6,7 +6,7 @@ use Test::More;
 use Lake;
 use Peer;
 
-my $node = new_lake('row_security', fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none', client_min_messages => 'warning', TimeZone => 'UTC',
+my $node = new_lake('row_security', options => q{direct_load 'false'}, fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none', client_min_messages => 'warning', TimeZone => 'UTC',
 	'bifang.direct_load_rows' => 800, 'bifang.thread_rows_min' => 1000);
 my $session = open_session($node);
 
