@@ -30,6 +30,6 @@ for my $step (@steps)
 	append_to_file("$ENV{MANUAL}/docs/$page", $text);
 }
 
-# This example prints the extension's version.
-local $ENV{OUTDATED_OUTPUT} = 'docs/upgrading.md:14';
+# These examples print the extension's version, and the steps of bifang.check_server(), which now tries a lease too.
+local $ENV{OUTDATED_OUTPUT} = 'docs/upgrading.md:14 docs/stores.md:41 docs/troubleshooting.md:26';
 do "$ENV{TESTDIR}/t/manual/examples.pl" // die "manual/examples.pl: $@ $!\n";

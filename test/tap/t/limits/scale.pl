@@ -110,6 +110,7 @@ sql('INSERT INTO y2 SELECT 2, g FROM generate_series(1, 30) g');
 my @ids = split /\n/, sql(q{SELECT ledger_id FROM bifang.ledger WHERE table_name = 'y1' ORDER BY ledger_id});
 @dirs = split /\n/, sql(q{SELECT coalesce(offload_path, directory) FROM bifang.ledger WHERE table_name = 'y1' ORDER BY ledger_id});
 is(scalar(grep { /\.bfo$/ } @dirs), 2, 'two ledgers are offloaded');
+sql("DELETE FROM bifang.stored_file WHERE '$dirs[1]' LIKE '%/' || path");
 truncate($node->data_dir . '/base/' . sql(q{SELECT oid FROM pg_database WHERE datname = 'postgres'}) . "/$dirs[1]", 500) or die "truncate: $!";
 truncate($node->data_dir . "/$dirs[3]/$log", 100) or die "truncate: $!";
 ($rc, $out, $err) = outcome($node, q{SELECT rows FROM bifang.commit('years')});

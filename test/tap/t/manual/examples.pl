@@ -1,7 +1,7 @@
 # Runs every SQL example of README.md and docs/, and compares the output that a page shows. The guides run one after the other
 # in one database, as a reader tries them. test/README.md says how an example is written.
 # PAGES="writing.md kafka.md" runs only the pages of those names, after the two that make the example database.
-# MANUAL names another tree's manual, and OUTDATED_OUTPUT the one example of it whose output is not compared.
+# MANUAL names another tree's manual, and OUTDATED_OUTPUT those of its examples whose output is not compared.
 use strict;
 use warnings;
 use File::Basename qw(basename);
@@ -194,7 +194,7 @@ sub run_steps
 
 		unlike($printed, $trouble, "$name runs") if ($step->{output} // '') !~ $trouble;
 		note("$name prints:\n$printed") if !$step->{output} && $printed =~ /\S/;
-		next if !$step->{output} || $name eq ($ENV{OUTDATED_OUTPUT} // q{});
+		next if !$step->{output} || grep { $_ eq $name } split q{ }, $ENV{OUTDATED_OUTPUT} // q{};
 		ok(shows_all($printed, $step->{output}), "$name prints what the page shows") or diag $printed;
 	}
 	return;
