@@ -35,11 +35,12 @@ main(void)
 	{
 		bytes = realloc(bytes, room);
 		if (bytes == NULL || context == NULL)
-			return 1;
+			abort();
 		n += fread(bytes + n, 1, room - n, stdin);
 	}
 	for (size_t at = 0; at + 4 <= n; at++)
 		if (memcmp(bytes + at, "\x28\xb5\x2f\xfd", 4) == 0)
 			decode(context, bytes + at, n - at);
+	free(bytes);
 	return ferror(stdin) != 0;
 }

@@ -327,7 +327,7 @@ bifang_embedded_store_as(const char *from, const char *path)
 
 	if (!bifang_embedded_needs_rows(path))
 		return true;
-	fd = OpenTransientFile(from, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | PG_BINARY);
+	fd = OpenTransientFile(from, O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
 	if (fd < 0 && errno == ENOENT)
 		return false;
 	if (fd < 0 || fstat(fd, &st) != 0)

@@ -25,7 +25,7 @@ has_dead_row(Relation rel, Buffer buffer, TransactionId before)
 {
 	Page page = BufferGetPage(buffer);
 
-	for (OffsetNumber at = FirstOffsetNumber; at <= PageGetMaxOffsetNumber(page); at++)
+	for (OffsetNumber at = PageGetMaxOffsetNumber(page); at >= FirstOffsetNumber; at--)
 	{
 		ItemId item = PageGetItemId(page, at);
 		HeapTupleData tuple = {.t_len = ItemIdGetLength(item), .t_tableOid = RelationGetRelid(rel)};
@@ -61,7 +61,7 @@ clear_unused(Relation rel, Buffer buffer)
 
 	START_CRIT_SECTION();
 	changed = clear_bytes((char *) page + header->pd_lower, header->pd_upper - header->pd_lower);
-	for (OffsetNumber at = FirstOffsetNumber; at <= PageGetMaxOffsetNumber(page); at++)
+	for (OffsetNumber at = PageGetMaxOffsetNumber(page); at >= FirstOffsetNumber; at--)
 	{
 		ItemId item = PageGetItemId(page, at);
 		const Size length = ItemIdGetLength(item);

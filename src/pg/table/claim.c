@@ -12,6 +12,7 @@
 #include "access/xlog.h"
 #include "miscadmin.h"
 #include "storage/latch.h"
+#include "utils/snapmgr.h"
 
 #include "iceberg/commit/relocate.h"
 #include "iceberg/spec/shared.h"

@@ -238,7 +238,7 @@ bifang_kept_lease_look(BifangKeptLease *k, int64 (*clock)(void))
 {
 	BifangLeaseVerdict *v = &k->verdict;
 	const char recorded =
-		k->row->version.origin == BF_LEASE_OWN ? k->row->version.state : BF_LEASE_WAITING;
+		(char) (k->row->version.origin == BF_LEASE_OWN ? k->row->version.state : BF_LEASE_WAITING);
 	const ErrorData *error;
 
 	if (k->files.store != NULL)

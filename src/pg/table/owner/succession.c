@@ -220,7 +220,7 @@ retire(const BifangLease *l)
 static void
 apply(BifangLease *l, const BifangLeaseVerdict *v)
 {
-	const char state = bifang_lease_is_own_row(l) ? l->known.state : BF_LEASE_WAITING;
+	const char state = (char) (bifang_lease_is_own_row(l) ? l->known.state : BF_LEASE_WAITING);
 
 	if (v->takes)
 	{

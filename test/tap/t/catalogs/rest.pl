@@ -201,7 +201,11 @@ is(ours('BEGIN;' . login("s3_access_key_id 'AK', s3_secret_access_key 'SK'")
 	. "ALTER SERVER cat OPTIONS (catalog_auth 'sigv4', catalog_signing_name 's3tables', catalog_region 'eu-north-1'); TABLE d; ROLLBACK"), 1, 'requests are signed');
 $peer->modes('server-planning');
 like(said('TABLE d'), qr/demands scan planning on the server/, 'planning on the server is refused by name');
-$peer->modes($_), like(said('TABLE d'), qr/catalog demands a row filter or column masks/, "so is a table with a $_") for qw(row-filter column-mask);
+for my $restriction (qw(row-filter column-mask))
+{
+	$peer->modes($restriction);
+	like(said('TABLE d'), qr/catalog demands a row filter or column masks/, "so is a table with a $restriction");
+}
 $peer->modes('unrestricted');
 is(ours('TABLE d'), 1, 'but not one whose restrictions are empty');
 

@@ -87,14 +87,14 @@ is(sql(qq{BEGIN; INSERT INTO bifang.catalog_intent SELECT (jsonb_populate_record
 	'table_id', 999, 'made_at', now(), 'role', current_user, 'kind', 'drop', 'catalog_name', 'c', 'namespace', 'n', 'table_name', 't', 'table_uuid', 'u',
 	'error', 'refused'))).*; $alerts; ROLLBACK}), 'overdue', 'so does the drop of a table that its catalog refuses');
 
-# ---- reasons ----
+# ---- a base backup ----
 
 my $backup = IPC::Run::start([ qw(pg_basebackup --max-rate=32k --checkpoint=fast --wal-method=none -D), "$dir/backup", '-d', $node->connstr ]);
 $node->poll_query_until('postgres', 'SELECT count(*) > 0 FROM pg_stat_progress_basebackup') or die 'no backup';
 sql('INSERT INTO t (i) VALUES (1)');
-becomes(q{SELECT failing ~ 'base backup' FROM bifang.lag WHERE table_name = 't'}, 'rows that wait for a base backup say so');
+becomes(q{SELECT unpublished_rows = 0 FROM bifang.lag WHERE table_name = 't'}, 'rows are flushed during a base backup');
+becomes($all_is_well, '... without an alert');
 $backup->kill_kill;
-becomes($all_is_well, '... until it ends');
 
 # ---- the update of the extension ----
 
