@@ -4,7 +4,7 @@ import os
 import shutil
 
 import shop
-from machines import Server
+from machines import Server, wait_until
 from read_all import check, counts
 
 
@@ -26,7 +26,9 @@ def upgrade(site, kind, warehouse):
     if warehouse != shop.EMBEDDED:
         new.sql("SELECT bifang.adopt()")
     shop.check_goes_on(new, f"{kind}, upgraded")
-    check(f"{kind}, upgraded: alerts", new.sql("SELECT table_name, alert, problem FROM bifang.lag WHERE alert IS NOT NULL"), [])
+    wait_until("the worker's jobs from before the adoption are repeated", lambda: not new.sql("SELECT FROM bifang.lag WHERE alert IS NOT NULL"))
+    if warehouse == shop.EMBEDDED:
+        check("embedded, upgraded: failed jobs", new.sql("SELECT kind, error FROM bifang.jobs WHERE error IS NOT NULL"), [])
     site.tell(f"{kind} from {version} to {new.value('SHOW server_version')}")
     new.stop()
 

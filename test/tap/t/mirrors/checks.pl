@@ -140,5 +140,6 @@ for (my $try = 0; $try < 3 && !$lake->log_contains($gave_way, $logged); $try++)
 }
 ok($lake->log_contains($gave_way, $logged), 'a check gives way to a statement that waits for the mirror');
 $migration->quit;
-is(sql('SELECT count(*) FROM bifang.jobs WHERE error IS NOT NULL'), 0, 'no job has failed');
+# A check that meets the drop of a partition above begins again.
+is(sql(q{SELECT count(*) FROM bifang.jobs WHERE error !~ 'altered while it was read'}), 0, 'no job has failed');
 done_testing();
