@@ -144,6 +144,14 @@ my $firsts = join ', ', map { "(array_agg($_->[0] ORDER BY $_->[1], id)$_->[2])[
   ['price', 'at NULLS FIRST, f DESC', q{}], ['k', 'at DESC NULLS LAST', q{}], ['at', 'f DESC, word', q{}], ['few', 'word DESC', q{}],
   ['price / 7', 'price * 1e17', q{}], ['id', 'at DESC', ' FILTER (WHERE f > 100)'], ['100 / at', 'few NULLS FIRST', ' FILTER (WHERE at > 0)'],
   ['id', 'at', ' FILTER (WHERE at IS NULL)'], ['id', 'at', ' FILTER (WHERE id < 0)'];
+# With DISTINCT over a CUBE, PostgreSQL 15 itself gives any one of the labels.
+for my $sets (map { "k, count(*) AS n FROM t GROUP BY $_" } 'ROLLUP (1, 2)', 'CUBE (1, 2)', 'GROUPING SETS ((1, 2), ())')
+{
+	agree("a constant key is NULL in the sorted totals of $sets", 'in_any_order', 'Vector',
+		map { ("SELECT $_, $sets ORDER BY 3", "SELECT DISTINCT $_, $sets" =~ s/CUBE/ROLLUP/rx, "SELECT $_, $sets UNION ALL SELECT $_, $sets ORDER BY 3",
+				"SELECT $_, " . $sets =~ s/\ FROM/, rank() OVER (ORDER BY count(*)) FROM/rx) } q{'EU'::text}, q{CASE WHEN false THEN word ELSE 'all' END});
+}
+
 my $picked = '^(?!.*Spilled).*Vector Aggregate';
 
 agree('the first element of an ordered list needs no list', 'in_any_order', $picked, "SELECT $firsts FROM t", "SELECT $firsts FROM t WHERE id + k < 0",

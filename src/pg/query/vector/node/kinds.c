@@ -6,9 +6,11 @@
 #include "pg/scan/source/copy.h"
 
 #include "miscadmin.h"
+#include "optimizer/planmain.h"
 
 #include "pg/query/executor/node.h"
 #include "pg/query/vector/fragment/engine.h"
+#include "pg/server/lists.h"
 
 const BifangNodeKind *
 bifang_node_kind(const Plan *plan)
@@ -103,15 +105,25 @@ bifang_reads_all(BifangSubstitute *s, bool ordered)
 	}
 }
 
+/* The server never computes the target list of these nodes. It can have a constant where the input
+ * has another value, as the NULL of a subtotal. */
+static bool
+passes_columns(const Plan *plan)
+{
+	return !IsA(plan, ProjectSet) && !IsA(plan, CustomScan) &&
+		   (IsA(plan, IncrementalSort) || !is_projection_capable_plan(unconstify(Plan *, plan)));
+}
+
 List *
 bifang_targets(const Plan *plan, const Bitmapset *columns)
 {
+	const bool by_position = passes_columns(plan);
 	List *targets = NIL;
 
-	for (int i = 0; i < list_length(plan->targetlist); i++)
-		targets = lappend(targets, bms_is_member(i + 1, columns)
-									   ? list_nth_node(TargetEntry, plan->targetlist, i)->expr
-									   : NULL);
+	bifang_foreach_node (TargetEntry, target, plan->targetlist)
+		targets = lappend(targets, !bms_is_member(target->resno, columns) ? NULL
+								   : by_position ? bifang_column_of(plan, target->resno)
+												 : target->expr);
 	return targets;
 }
 
