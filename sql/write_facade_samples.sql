@@ -15,12 +15,18 @@ CREATE TABLE flushed PARTITION OF parent FOR VALUES FROM (1) TO (10001) USING bi
 CREATE TABLE live PARTITION OF parent DEFAULT USING bifang;
 INSERT INTO parent SELECT i, i % 10 FROM generate_series(1, 20000) i;
 SELECT count(*) FROM bifang.flush('flushed');
-CREATE VIEW tenth AS SELECT * FROM parent TABLESAMPLE BERNOULLI (10) REPEATABLE (1);
+-- Maintenance moves the rows of a lake table, so only files have a repeatable sample.
+SELECT count(*) FROM parent TABLESAMPLE BERNOULLI (10) REPEATABLE (1);
+SELECT current_setting('data_directory') || '/samples.parquet' AS path \gset
+COPY (TABLE parent) TO :'path' (FORMAT parquet);
+CREATE TABLE files (LIKE parent) PARTITION BY RANGE (id);
+CREATE FOREIGN TABLE one_file PARTITION OF files DEFAULT SERVER samples OPTIONS (format 'parquet', location :'path');
+CREATE VIEW tenth AS SELECT * FROM files TABLESAMPLE BERNOULLI (10) REPEATABLE (1);
 CREATE TABLE drawn AS TABLE tenth;
 
 SELECT count(*) BETWEEN 1700 AND 2300 FROM drawn;
 SELECT tableoid::regclass, count(*) BETWEEN 800 AND 1200 FROM parent TABLESAMPLE SYSTEM (10) GROUP BY 1 ORDER BY 1;
-SELECT count(*) BETWEEN 100 AND 300 FROM parent TABLESAMPLE BERNOULLI (10) REPEATABLE (2) JOIN drawn USING (id);
+SELECT count(*) BETWEEN 100 AND 300 FROM files TABLESAMPLE BERNOULLI (10) REPEATABLE (2) JOIN drawn USING (id);
 SELECT count(*) BETWEEN 100 AND 300 FROM parent a TABLESAMPLE BERNOULLI (10) JOIN parent b TABLESAMPLE BERNOULLI (10) USING (id);
 
 -- No shortcut sees other rows than the sample has, also when a query is repeated or may run in parallel.
@@ -50,15 +56,17 @@ SELECT count(DISTINCT (SELECT sum(id) FROM parent TABLESAMPLE BERNOULLI (10) WHE
 SELECT p, count(id) FROM (VALUES (0), (100)) g (p) LEFT JOIN LATERAL (SELECT id FROM parent TABLESAMPLE SYSTEM (p)) s ON true GROUP BY p ORDER BY p;
 SELECT p, (SELECT count(*) FROM parent TABLESAMPLE SYSTEM ((SELECT p))) FROM (VALUES (0), (100)) g (p);
 SET plan_cache_mode = force_generic_plan;
-PREPARE sample (real, int) AS SELECT count(*) FROM parent TABLESAMPLE BERNOULLI ($1) REPEATABLE ($2);
+PREPARE sample (real, int) AS SELECT count(*) FROM files TABLESAMPLE BERNOULLI ($1) REPEATABLE ($2);
 EXECUTE sample(100, 1);
 EXECUTE sample(0, 1);
 SELECT failure('EXECUTE sample' || arguments) FROM unnest(ARRAY['(-1, 1)', '(101, 1)', $$('NaN', 1)$$, '(NULL, 1)', '(1, NULL)']) arguments;
 RESET plan_cache_mode;
 
 BEGIN;
-DELETE FROM parent WHERE (tableoid, ctid) IN (SELECT tableoid, ctid FROM parent TABLESAMPLE BERNOULLI (10) REPEATABLE (1));
-SELECT count(*), count(DISTINCT id) FROM (TABLE parent UNION ALL TABLE drawn) u;
+CREATE TABLE deleted (LIKE parent);
+WITH d AS (DELETE FROM parent WHERE (tableoid, ctid) IN (SELECT tableoid, ctid FROM parent TABLESAMPLE BERNOULLI (10)) RETURNING *) INSERT INTO deleted TABLE d;
+SELECT count(*) BETWEEN 1700 AND 2300 FROM deleted;
+SELECT count(*), count(DISTINCT id) FROM (TABLE parent UNION ALL TABLE deleted) u;
 UPDATE parent p SET v = -1 FROM parent s TABLESAMPLE SYSTEM (1) WHERE s.id = p.id;
 SELECT count(*) BETWEEN 90 AND 280 FROM parent WHERE v = -1;
 ROLLBACK;

@@ -8,6 +8,7 @@
 #include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
 
+#include "pg/catalog/option/options.h"
 #include "pg/facade/hints.h"
 #include "pg/facade/internal.h"
 #include "pg/server/version.h"
@@ -60,6 +61,22 @@ sample_condition(const RangeTblEntry *rte)
 		InvalidOid, InvalidOid, BIFANG_SAMPLE_FORMAT);
 }
 
+/* A flush or a compaction moves the rows of a lake table, which PostgreSQL counts as unchanged. */
+static void
+check_repeatable(Oid relid)
+{
+	BifangOptions o;
+
+	bifang_options_get(relid, &o);
+	if (o.format->lake)
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("TABLESAMPLE REPEATABLE is not supported for lake table \"%s\"",
+							   get_rel_name(relid)),
+						errdetail("The sample would change when maintenance moves the rows."),
+						errhint("For a lasting sample of 1 percent, filter by a hash of the key, "
+								"as in WHERE hashint8(id) %% 100 = 0.")));
+}
+
 /* The condition comes last, because the scan tests none after a volatile one on whole batches.
  * Parallel workers would each draw a seed of their own. */
 void
@@ -70,6 +87,8 @@ bifang_sample_plan(PlannerInfo *root, RelOptInfo *rel)
 
 	if (rte->tablesample == NULL)
 		return;
+	if (rte->tablesample->repeatable != NULL)
+		check_repeatable(rte->relid);
 	condition = make_simple_restrictinfo(root, sample_condition(rte));
 	condition->clause_relids = condition->required_relids = bms_copy(rel->relids);
 	condition->security_level = root->qual_security_level + 1;
