@@ -225,9 +225,10 @@ on_privileges(BIFANG_PRIVILEGES_PARAMETERS)
 }
 
 /* A cached plan must not change, so the query gets a copy. Returns the copy's memory, or NULL if
- * the plan stays. Vectors come first, because the node of a large change stands on their result. */
+ * the plan stays. Vectors come first, because the node of a large change stands on their result.
+ * `*early` gets the cost of the values that are computed now. */
 static MemoryContext
-rewrite_plan(QueryDesc *query, int eflags)
+rewrite_plan(QueryDesc *query, int eflags, Instrumentation **early)
 {
 	const bool binds = bifang_binding_is_due(query->plannedstmt);
 	MemoryContext cxt;
@@ -239,7 +240,12 @@ rewrite_plan(QueryDesc *query, int eflags)
 	cxt = AllocSetContextCreate(CurrentMemoryContext, "bifang plan", ALLOCSET_DEFAULT_SIZES);
 	caller = MemoryContextSwitchTo(cxt);
 	if (binds)
+	{
+		*early = bifang_run_usage_new();
+		bifang_run_usage_start(*early);
 		query->plannedstmt = bifang_binding_plan(query, eflags);
+		bifang_run_usage_stop(*early);
+	}
 	if (bifang_vectors_may_gain(query->plannedstmt))
 		query->plannedstmt = bifang_vectors_rewrite(query->plannedstmt, eflags);
 	if (bifang_batch_needs_nodes(query->plannedstmt))
@@ -262,15 +268,18 @@ follow_restore(const PlannedStmt *stmt)
 static void
 start_executor(QueryDesc *query, int eflags)
 {
+	Instrumentation *early = NULL;
 	MemoryContext plan_cxt;
 
 	follow_restore(query->plannedstmt);
 	bifang_dumps_note_statement(query->plannedstmt);
-	plan_cxt = rewrite_plan(query, eflags);
+	plan_cxt = rewrite_plan(query, eflags, &early);
 	bifang_change_start_executor(query, eflags,
 								 next_start != NULL ? next_start : standard_ExecutorStart);
 	if (plan_cxt != NULL)
 		MemoryContextSetParent(plan_cxt, query->estate->es_query_cxt);
+	if (early != NULL)
+		bifang_run_usage(query) = early;
 	bifang_check_past(query);
 }
 

@@ -7,6 +7,7 @@
 #include "catalog/pg_proc.h"
 #include "miscadmin.h"
 #include "nodes/nodeFuncs.h"
+#include "parser/parsetree.h"
 #include "utils/fmgroids.h"
 #include "utils/hsearch.h"
 #include "utils/lsyscache.h"
@@ -14,6 +15,7 @@
 #include "pg/server/built_in.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
+#include "pg/server/targets.h"
 #include "pg/server/version.h"
 
 #define NODES_EXPECTED 16
@@ -219,9 +221,27 @@ bifang_expression_dependence(BifangDependences *all, const void *e)
 }
 
 static BifangDependence
-of_plan(BifangDependences *all, const Plan *plan)
+of_node(BifangDependences *all, const Plan *plan)
 {
 	BifangDependence d = bifang_expression_dependence(all, bifang_plan_expressions(plan));
+
+	if (IsA(plan, ModifyTable))
+		d.may_set_settings |= bifang_target_may_set_settings(
+			rt_fetch(((const ModifyTable *) plan)->nominalRelation, all->stmt->rtable)->relid);
+	return d;
+}
+
+bool
+bifang_node_may_set_settings(BifangDependences *all, const Plan *plan)
+{
+	return bifang_plan_dependence(all, plan).may_set_settings &&
+		   of_node(all, plan).may_set_settings;
+}
+
+static BifangDependence
+of_plan(BifangDependences *all, const Plan *plan)
+{
+	BifangDependence d = of_node(all, plan);
 
 	d.is_volatile |= IsA(plan, ModifyTable) || IsA(plan, LockRows);
 	d.has_effects |= IsA(plan, ModifyTable) || IsA(plan, LockRows);

@@ -25,7 +25,7 @@ typedef struct BifangDependence
 	bool wants_guard;
 	bool reads_settings;   /* a stable function is called */
 	bool sets_settings;	   /* set_config() is called */
-	bool may_set_settings; /* a user's volatile function is called */
+	bool may_set_settings; /* a user's volatile function is called, also by a written table */
 } BifangDependence;
 
 extern void bifang_dependence_add(BifangDependence *to, BifangDependence more);
@@ -44,6 +44,9 @@ extern BifangDependence bifang_plan_dependence(BifangDependences *all, const Pla
  * expression, a list or NULL.
  */
 extern BifangDependence bifang_expression_dependence(BifangDependences *all, const void *e);
+
+/* True if the node itself, without its inputs, can change a setting. */
+extern bool bifang_node_may_set_settings(BifangDependences *all, const Plan *plan);
 
 /* Returns the node's own expressions, as a list that may contain lists and NULLs. */
 extern List *bifang_plan_expressions(const Plan *plan);

@@ -287,6 +287,19 @@ bifang_wait_event(uint32 *known, const char *name)
 #define bifang_executor_run(query) ExecutorRun(query, ForwardScanDirection, 0, true)
 #endif
 
+/* The instrumentation of a whole run, which pg_stat_statements reads at its end. */
+#if PG_VERSION_NUM >= 190000
+#define bifang_run_usage(query) ((query)->query_instr)
+#define bifang_run_usage_new() InstrAlloc(INSTRUMENT_ALL)
+#define bifang_run_usage_start(usage) InstrStart(usage)
+#define bifang_run_usage_stop(usage) InstrStop(usage)
+#else
+#define bifang_run_usage(query) ((query)->totaltime)
+#define bifang_run_usage_new() InstrAlloc(1, INSTRUMENT_ALL, false)
+#define bifang_run_usage_start(usage) InstrStartNode(usage)
+#define bifang_run_usage_stop(usage) InstrStopNode(usage, 0)
+#endif
+
 /* pg_foreign_server and friends: ownership checks were renamed in 16. */
 #if PG_VERSION_NUM >= 160000
 #define bifang_owns_relation(relid, roleid) object_ownercheck(RelationRelationId, relid, roleid)

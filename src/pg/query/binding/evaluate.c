@@ -139,13 +139,14 @@ compute(void *arg)
 										  exprCollation(e->input)));
 }
 
+/* A stable function may read a setting, which can change while a cursor is open. */
 static List *
 row_of(BifangRunStart *b, Node *input)
 {
 	Evaluation e = {*None_Receiver, b, input, CurrentMemoryContext};
 
 	e.receiver.receiveSlot = receive;
-	if (!bifang_role_may_know(input))
+	if ((b->is_cursor && contain_mutable_functions(input)) || !bifang_role_may_know(input))
 		return NIL;
 	running++;
 	PG_TRY();

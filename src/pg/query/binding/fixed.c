@@ -5,10 +5,12 @@
 
 #include "catalog/pg_proc.h"
 #include "optimizer/optimizer.h"
+#include "parser/parsetree.h"
 
 #include "pg/expr/nodes.h"
 #include "pg/server/built_in.h"
 #include "pg/server/lists.h"
+#include "pg/server/targets.h"
 #include "pg/server/version.h"
 
 static bool
@@ -27,9 +29,12 @@ unsettles_values(Node *node, void *context)
 		return false;
 	if (!IsA(node, Query))
 		return check_functions_in_node(node, may_change_settings, NULL) ||
+			   unsettles_values((Node *) bifang_domain_checks_in(node), NULL) ||
 			   expression_tree_walker(node, unsettles_values, NULL);
 	return (q->commandType != CMD_SELECT && q->commandType != CMD_INSERT) || q->rowMarks != NIL ||
 		   q->onConflict != NULL || q->hasModifyingCTE ||
+		   (q->resultRelation > 0 &&
+			bifang_target_may_set_settings(rt_fetch(q->resultRelation, q->rtable)->relid)) ||
 		   query_tree_walker(q, unsettles_values, NULL, 0);
 }
 

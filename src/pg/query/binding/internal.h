@@ -20,6 +20,7 @@ typedef struct BifangRunStart
 	const QueryDesc *run;
 	int planner_options;
 	bool only_explains;	  /* EXPLAIN without ANALYZE */
+	bool is_cursor;		  /* other statements can run before its rows are fetched */
 	bool uses_subqueries; /* the first plan may read the result of a subquery */
 	List *explained;	  /* String *: the plans of the subqueries that have run, for EXPLAIN */
 } BifangRunStart;

@@ -16,6 +16,7 @@
 #include "pg/query/subquery/subquery.h"
 #include "pg/query/vector/node/node.h"
 #include "pg/server/attempt.h"
+#include "pg/server/cursor.h"
 #include "pg/server/lists.h"
 #include "pg/server/pins.h"
 #include "pg/server/settings.h"
@@ -147,7 +148,8 @@ PlannedStmt *
 bifang_binding_plan(const QueryDesc *run, int eflags)
 {
 	const List *kept = *member_of(run->plannedstmt, BIFANG_PLAN_QUERY);
-	Replanning r = {{run, intVal(lsecond(kept)), (eflags & EXEC_FLAG_EXPLAIN_ONLY) != 0},
+	Replanning r = {{run, intVal(lsecond(kept)), (eflags & EXEC_FLAG_EXPLAIN_ONLY) != 0,
+					 bifang_starts_cursor()},
 					linitial(kept)};
 	List **explained;
 

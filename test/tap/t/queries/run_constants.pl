@@ -132,4 +132,53 @@ like_the_heap("$shops $totals; FETCH 4 c; $mark $mark FETCH BACKWARD 2 c; $mark 
 my $in_view = 'DECLARE c CURSOR FOR SELECT * FROM (SELECT k, (SELECT sum(id) FROM @ t WHERE t.k = s.k) FROM shops s OFFSET 2) v';
 like(plan_of($in_view, $shops), qr/Vector\ Join/x, 'so does the subquery in a view');
 like_the_heap("$shops $in_view; FETCH 4 c; $mark", 'whose current row is found too');
+
+note('settings that change after the start of a run');
+$node->safe_psql('postgres', <<'SQL');
+CREATE FUNCTION noted(n int) RETURNS bool LANGUAGE plpgsql AS $$ BEGIN RETURN set_config('app.n', n::text, true) IS NOT NULL; END $$;
+CREATE FUNCTION note_row() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN PERFORM noted(coalesce(new.id, 7)); RETURN new; END $$;
+CREATE DOMAIN noted_int AS int CHECK (noted(VALUE));
+CREATE TABLE by_row (id int, before text); CREATE TRIGGER t BEFORE INSERT ON by_row FOR EACH ROW EXECUTE FUNCTION note_row();
+CREATE TABLE by_statement (LIKE by_row); CREATE TRIGGER t BEFORE INSERT ON by_statement EXECUTE FUNCTION note_row();
+CREATE TABLE by_check (LIKE by_row, CHECK (noted(id)));
+CREATE TABLE by_domain (id noted_int, before text);
+CREATE TABLE by_child (LIKE by_row) PARTITION BY RANGE (id); CREATE TABLE child PARTITION OF by_child (CHECK (noted(id))) DEFAULT;
+CREATE VIEW by_view AS TABLE by_check;
+CREATE FUNCTION opened(query text) RETURNS refcursor LANGUAGE plpgsql SET app.n = 1 SET timezone = 'UTC'
+	AS $$ DECLARE c refcursor := 'c'; BEGIN OPEN c FOR EXECUTE query; RETURN c; END $$;
+SQL
+for my $target (qw(by_row by_statement by_check by_domain by_child by_view))
+{
+	like_the_heap("BEGIN; SET app.n = 0; INSERT INTO $target SELECT id, current_setting('app.n') FROM $_; SELECT count(DISTINCT before), bool_or(before = '7') FROM $target")
+		for '@ WHERE id <= 9000', '@ JOIN (SELECT id FROM @ WHERE id <= 9000) s USING (id)', '(SELECT id FROM @ GROUP BY id) s', '@ GROUP BY id';
+}
+like_the_heap(q{SET app.n = 0; SELECT count(DISTINCT n) FROM (SELECT current_setting('app.n') AS n, noted(id) AS b FROM @ JOIN (SELECT id FROM @) s USING (id)) s WHERE b});
+like(plan_of(q{INSERT INTO by_row SELECT count(*), date_trunc('day', ts)::text FROM (SELECT date_trunc('day', ts) AS ts FROM @ GROUP BY 1, k) s GROUP BY 2}, 'BEGIN;'), qr/Vector\ \w*\ ?Agg/x,
+	'a grouping that ends before the first trigger stays on vectors');
+for my $query (q{SELECT count(*) FROM @ WHERE id <= current_setting('app.n')::int}, q{SELECT sum(id * (SELECT current_setting('app.n')::int FROM prefs)) FROM @},
+	q{SELECT ts::date, count(*) FROM @ GROUP BY 1 ORDER BY 1}, q{SELECT count(*) FROM @ WHERE ts < date '2026-01-03'}, q{SELECT count(*) FROM @ WHERE ts < date_trunc('year', now()) - interval '1 year' + interval '1 day'})
+{
+	like_the_heap("BEGIN; SET app.n = 1; $_; SET app.n = 5; SET timezone = 'America/Lima'; FETCH ALL c") for "DECLARE c CURSOR FOR $query", "SELECT opened(\$\$$query\$\$)";
+}
+my $days = 'DECLARE c CURSOR FOR SELECT a.ts::date FROM l a JOIN l b USING (id)';
+like(output_of("BEGIN; $days; FETCH c; SET timezone = 'America/Lima'; FETCH ALL c"), qr/has\ changed\ between\ two\ fetches/x, 'a cursor gives no row of a former zone');
+unlike(output_of("BEGIN; $days; FETCH c; SET app.n = 1; MOVE ALL c"), qr/ERROR/x, 'other settings can change');
+unlike(output_of("BEGIN; LOAD 'auto_explain'; SET auto_explain.log_min_duration = 0; SET auto_explain.log_analyze = on; $days; CLOSE c"), qr/ERROR|closed/x, 'a cursor need not be fetched');
+is(output_of(<<'SQL'), "c\n20000", 'the role that opens a cursor needs the privileges on its functions');
+BEGIN; CREATE FUNCTION private(int) RETURNS int STABLE LANGUAGE plpgsql AS 'BEGIN RETURN 1; END'; REVOKE ALL ON FUNCTION private FROM PUBLIC;
+ALTER FUNCTION opened SECURITY DEFINER; SET ROLE reader; SELECT opened('SELECT sum(private(id)) FROM l'); FETCH c;
+SQL
+
+note('pg_stat_statements');
+$node->safe_psql('postgres', q{CREATE FUNCTION slow() RETURNS int STABLE LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(0.2); RETURN 1; END'});
+for my $libraries ('bifang_fdw, pg_stat_statements', 'pg_stat_statements, bifang_fdw')
+{
+	$node->append_conf('postgresql.conf', "shared_preload_libraries = '$libraries'");
+	$node->restart;
+	is($node->safe_psql('postgres', <<'SQL') =~ s/.*\n//rsx, '1|t', "early work counts with $libraries");
+CREATE EXTENSION IF NOT EXISTS pg_stat_statements; SELECT pg_stat_statements_reset();
+SELECT sum(id / (SELECT slow())) FROM l;
+SELECT calls, total_exec_time >= 200 FROM pg_stat_statements WHERE query LIKE 'SELECT sum(id%';
+SQL
+}
 done_testing();

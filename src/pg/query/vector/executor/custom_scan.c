@@ -13,6 +13,8 @@
 #include "utils/typcache.h"
 
 #include "pg/query/vector/fragment/engine.h"
+#include "pg/query/vector/node/aggregate_cache.h"
+#include "pg/server/cursor.h"
 #include "pg/server/custom.h"
 #include "pg/server/lists.h"
 
@@ -83,6 +85,70 @@ build_operators(State *s)
 	MemoryContextSwitchTo(old);
 }
 
+/* Programs read the settings when they are compiled, and the executor reads them for each row. So
+ * the programs of a cursor wait for its first row. */
+static void
+build_or_defer(State *s)
+{
+	BifangEngine *e = s->node.engine;
+
+	if (!s->node.substitute->place.statement->whole.reads_settings || !bifang_starts_cursor())
+	{
+		build_operators(s);
+		return;
+	}
+	e->unbuilt = lappend(e->unbuilt, s);
+	e->starter = GetUserId();
+}
+
+static char *
+present_settings(void)
+{
+	StringInfoData text;
+
+	initStringInfo(&text);
+	bifang_group_cache_write_settings(&text);
+	return text.data;
+}
+
+/* The server checks the privileges on functions for the role that opens a cursor. */
+static void
+build_deferred(BifangEngine *e)
+{
+	MemoryContext old = MemoryContextSwitchTo(e->cxt);
+	const int jit_flags = e->estate->es_jit_flags;
+	Oid user;
+	int context;
+
+	GetUserIdAndSecContext(&user, &context);
+	SetUserIdAndSecContext(e->starter, context | SECURITY_LOCAL_USERID_CHANGE);
+	e->estate->es_jit_flags = 0;
+	bifang_foreach (State, s, e->unbuilt)
+		build_operators(s);
+	e->estate->es_jit_flags = jit_flags;
+	SetUserIdAndSecContext(user, context);
+	e->unbuilt = NIL;
+	e->settings = present_settings();
+	MemoryContextSwitchTo(old);
+}
+
+static void
+check_settings(const BifangEngine *e)
+{
+	char *present = present_settings();
+
+	if (strcmp(present, e->settings) != 0)
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+			 errmsg("a setting such as TimeZone or DateStyle has changed between two fetches"),
+			 errdetail("The cursor computes its rows with the settings of its first fetch."),
+			 errhint(
+				 "Change the setting before the first fetch, or set bifang.vector_aggregates to "
+				 "off for this cursor.")));
+	pfree(present);
+}
+
 /* Few of its expressions ever run in the executor, so they are not compiled. */
 static void
 begin(CustomScanState *node, EState *estate, int eflags)
@@ -106,7 +172,7 @@ begin(CustomScanState *node, EState *estate, int eflags)
 							IsA(plan, HashJoin) ? ((const Join *) plan)->joinqual : NIL),
 		&node->ss.ps);
 	if (!s->node.substitute->place.on_vectors)
-		build_operators(s);
+		build_or_defer(s);
 	estate->es_jit_flags = jit_flags;
 }
 
@@ -145,8 +211,11 @@ next_chunk(State *s)
 	BfEngine *core = s->node.engine->core;
 	const BfChunk *chunk = NULL;
 	BfError err = {0};
-	BfStatus status = s->stream == NULL ? open_stream(s, &err) : BF_OK;
+	BfStatus status;
 
+	if (s->node.engine->unbuilt != NIL)
+		build_deferred(s->node.engine);
+	status = s->stream == NULL ? open_stream(s, &err) : BF_OK;
 	if (status == BF_OK)
 		status = bf_stream_next(s->stream, &chunk, &err);
 	if (status != BF_OK)
@@ -154,6 +223,8 @@ next_chunk(State *s)
 		bf_engine_halt(core);
 		bifang_report(&err);
 	}
+	if (chunk != NULL && s->node.engine->settings != NULL)
+		check_settings(s->node.engine);
 	s->row = -1;
 	s->is_offered = false;
 	s->ended = chunk == NULL;

@@ -99,6 +99,8 @@ place_below(const Plan *plan, BifangNodeDemands place, bool is_inner)
 	below.ordered = !IsA(plan, Sort) && !IsA(plan, Hash);
 	below.stops_early =
 		!reads_all && (place.stops_early || IsA(plan, Limit) || IsA(plan, MergeJoin) || is_inner);
+	below.settings_may_change = (place.settings_may_change && !reads_all) ||
+								bifang_node_may_set_settings(place.statement->dependences, plan);
 	below.repeats =
 		keeps_its_input(plan) && bifang_may_materialize(place.statement, plan, NULL)
 			? false
@@ -334,7 +336,8 @@ rewrite_statement(PlannedStmt *stmt, bool scrolls)
 	{
 		Plan **plan = (Plan **) &lfirst(list_nth_cell(stmt->subplans, id - 1));
 		BifangNodeDemands place = {s, .ordered = true, .stops_early = true,
-								   .repeats = bms_is_member(id, stmt->rewindPlanIDs)};
+								   .repeats = bms_is_member(id, stmt->rewindPlanIDs),
+								   .settings_may_change = s->whole.may_set_settings};
 
 		if (bms_is_member(id, s->shared_ctes))
 			place = (BifangNodeDemands){s, true, bms_is_member(id, s->ordered_ctes),

@@ -81,9 +81,27 @@ reads_effects_ahead(const BifangSubstitute *s)
 		   bifang_columns_with_effects(s->place.statement, bifang_replaced_node(s)) != NULL;
 }
 
+/* Programs read the settings when they are compiled. A sort or a hashed grouping has read its
+ * input before an ancestor gets a row, and so before the ancestor can change a setting. */
+static bool
+outlives_settings(const BifangSubstitute *s, BifangDependence d)
+{
+	const BifangStatement *statement = s->place.statement;
+	const Plan *plan = bifang_replaced_node(s);
+	const bool reads_all =
+		IsA(plan, Sort) || (IsA(plan, Agg) && ((const Agg *) plan)->aggstrategy != AGG_SORTED);
+
+	if (!d.reads_settings || statement->whole.sets_settings || d.may_set_settings)
+		return d.reads_settings;
+	return s->place.settings_may_change &&
+		   (!reads_all || s->place.repeats ||
+			bifang_expression_dependence(statement->dependences, bifang_plan_expressions(plan))
+				.reads_settings);
+}
+
 /* The executor's nodes differ in what they keep for the next run, and they read one row at a time.
- * Programs read the settings when they are compiled. Partitions share the plan of a hashed
- * subquery, and each learns of new parameters only if it is rescanned just before its first row. */
+ * Partitions share the plan of a hashed subquery, and each learns of new parameters only if it is
+ * rescanned just before its first row. */
 const char *
 bifang_effects_refusal(const BifangSubstitute *s)
 {
@@ -91,8 +109,8 @@ bifang_effects_refusal(const BifangSubstitute *s)
 	const BifangDependence d =
 		bifang_plan_dependence(statement->dependences, bifang_replaced_node(s));
 
-	if (d.reads_settings && statement->whole.sets_settings)
-		return "the statement changes a setting";
+	if (outlives_settings(s, d))
+		return "the statement can change a setting";
 	if (s->place.repeats && is_volatile(statement, d))
 		return "it runs several times, and a volatile function may change its rows";
 	if (d.rehashes && has_parameters(statement, d))
