@@ -198,14 +198,14 @@ TEST(maintain_inputs_of_log)
 							 logical(7, &(BfRange){0, 4})};
 	const BfInputLedger ledgers[] = {{7, "4-6", "seven"}, {8, NULL, "eight"}};
 	const BfIcePlan plan = {.n_files = 3, .files = files};
-	BfLogChoice choice = {ledgers, 2, 0, 250};
+	BfLogChoice choice = {ledgers, 2, 250};
 	const BfIceDataFile *stray;
 	BfInputs inputs;
 
 	REQUIRE_OK(bf_inputs_of_log(test_arena(), &plan, &choice, &inputs, &stray, &test_err));
 	REQUIRE(stray == NULL && inputs.n == 2);
 	EXPECT(inputs.all[0].file == &files[2] && inputs.all[0].ledger == ledgers[0].row);
-	EXPECT(inputs.lost == 3 && inputs.next_ledger == 8);
+	EXPECT(inputs.lost == 3);
 	EXPECT_EQ(bf_inputs_partition(&inputs, 0), 2);
 	choice.n_ledgers = 1;
 	REQUIRE_OK(bf_inputs_of_log(test_arena(), &plan, &choice, &inputs, &stray, &test_err));

@@ -116,10 +116,7 @@ keep_portion(BfInputs *inputs, int64_t bytes_max)
 		for (; end < inputs->n && inputs->all[end].file->log.ledger_id == id; end++)
 			bytes += BF_MIN(BF_MAX(inputs->all[end].file->file_size, 1), INT32_MAX);
 		if (!bf_portion_fits(bytes_max, taken, bytes))
-		{
 			inputs->n = start;
-			inputs->next_ledger = id;
-		}
 		taken += bytes;
 	}
 }
@@ -157,7 +154,7 @@ bf_inputs_of_log(BfArena *a, const BfIcePlan *plan, const BfLogChoice *choice, B
 		BfRangeSet left;
 
 		BF_TRY(bf_check_cancel(bf_arena_host(a), err));
-		if (!f->logical || f->log.ledger_id < choice->first_ledger)
+		if (!f->logical)
 			continue;
 		BF_TRY(bf_rangeset_subtract(a, &f->log.ranges,
 									bf_coverage_of(&plan->covered_parquet, f->log.ledger_id), &left,

@@ -26,8 +26,7 @@ typedef struct BfInputs
 {
 	BfInput *all;
 	int32_t n;
-	int64_t lost;		 /* total number of lost entries in the inputs */
-	int64_t next_ledger; /* the first ledger that is left for another job; 0 = none is */
+	int64_t lost; /* total number of lost entries in the inputs */
 } BfInputs;
 
 /* Returns the number of inputs from `start` on that belong to the same partition. */
@@ -55,8 +54,7 @@ typedef struct BfLogChoice
 {
 	const BfInputLedger *ledgers; /* all ledgers of the table, sorted by id */
 	int32_t n_ledgers;
-	int64_t first_ledger; /* the lowest ledger id to include */
-	int64_t bytes_max;	  /* size limit, applied to whole ledgers; 0 = none */
+	int64_t bytes_max; /* size limit, applied to whole ledgers; 0 = none */
 } BfLogChoice;
 
 /*

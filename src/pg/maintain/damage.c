@@ -5,15 +5,17 @@
 
 #include "lake/maintain/damage.h"
 #include "pg/server/encoding.h"
+#include "pg/server/error.h"
 
 void
-bifang_ledger_passed_over(const BifangLedger *l, const BfError *err, const char *what)
+bifang_ledger_report(int elevel, const BifangLedger *l, const BfError *err, const char *what)
 {
-	Assert(bf_ledger_row_is_damaged(l, err));
-	ereport(WARNING, (errcode(ERRCODE_DATA_CORRUPTED),
-					  errmsg("ledger " INT64_FORMAT " of table \"%s\" is damaged and %s", l->id,
-							 bifang_shown(l->table), what),
-					  errdetail("\"%s\": %s", bifang_shown(err->object), bifang_shown(err->text)),
-					  errhint("Call bifang.repair() to end the ledger at its last intact entry and "
-							  "list the lost entries.")));
+	if (l == NULL || !bf_ledger_row_is_damaged(l, err))
+		bifang_report(err);
+	ereport(elevel, (errcode(ERRCODE_DATA_CORRUPTED),
+					 errmsg("ledger " INT64_FORMAT " of table \"%s\" is damaged and %s", l->id,
+							bifang_shown(l->table), what),
+					 errdetail("\"%s\": %s", bifang_shown(err->object), bifang_shown(err->text)),
+					 errhint("Call bifang.repair() to end the ledger at its last intact entry and "
+							 "list the lost entries.")));
 }

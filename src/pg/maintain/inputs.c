@@ -11,12 +11,10 @@
 #include "pg/table/table.h"
 
 BfInputs
-bifang_inputs_of_log(BfArena *a, const BifangLake *lake, const List *ledgers, int64 first_ledger,
-					 bool whole)
+bifang_inputs_of_log(BfArena *a, const BifangLake *lake, const List *ledgers, bool whole)
 {
 	BfInputLedger *all = palloc((Size) list_length(ledgers) * sizeof *all);
-	const BfLogChoice choice = {all, list_length(ledgers), first_ledger,
-								whole ? 0 : bifang_portion_bytes()};
+	const BfLogChoice choice = {all, list_length(ledgers), whole ? 0 : bifang_portion_bytes()};
 	const BfIceDataFile *stray;
 	BfInputs inputs;
 

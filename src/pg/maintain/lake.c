@@ -28,7 +28,6 @@
 #include "utils/timestamp.h"
 
 #include "iceberg/commit/commit.h"
-#include "lake/maintain/damage.h"
 #include "pg/catalog/feeds.h"
 #include "pg/catalog/key/key.h"
 #include "pg/dml/change/concurrent_move.h"
@@ -145,10 +144,7 @@ add_ledger(Commit *c, const BifangLedger *l, const BfRangeSet *uncovered)
 						   "count too."),
 				 errhint("Choose another partitioning with bifang.set_partitioning(), commit, and "
 						 "go back to this one.")));
-		if (!bf_ledger_row_is_damaged(l, &err))
-			bifang_report(&err);
-		bifang_ledger_passed_over(l, &err, "is not committed");
-		return;
+		bifang_ledger_report(ERROR, l, &err, "cannot be committed");
 	}
 	BIFANG_CALL(bf_logical_files_end_ledger, &c->made, name, bf_ledger_row_bytes(l));
 	if (measure_files(c, l))

@@ -24,7 +24,6 @@
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
-#include "lake/maintain/damage.h"
 #include "lake/maintain/offload_file.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/log/tail.h"
@@ -246,13 +245,11 @@ copy_ledger(const BifangTable *t, const BifangLedger *l, int64 n_entries, const 
 								path};
 	BfStatus status = bf_offload_copy(arena, &copy, &bytes, &err);
 
-	if (status != BF_OK && bf_ledger_row_is_damaged(l, &err))
+	if (status != BF_OK)
 	{
-		bifang_ledger_passed_over(l, &err, "is not offloaded");
+		bifang_ledger_report(WARNING, l, &err, "is not offloaded");
 		bytes = -1;
 	}
-	else
-		BIFANG_CHECK(status, &err);
 	MemoryContextDelete(cxt);
 	UnregisterSnapshot(snap);
 	return bytes;

@@ -42,7 +42,6 @@ typedef struct BifangPass
 	BfDeleteSet *deletes; /* of the partition that is read */
 	BifangTaken *taken;	  /* deleted entries */
 	BifangSort *spool;	  /* NULL: each input is read by itself */
-	List *damaged;		  /* const BifangLedger *: passed over */
 	BifangMoves *moves;	  /* NULL: nobody changes rows meanwhile */
 
 	const BfIceDataFile **done; /* inputs whose rows are in the files */
@@ -67,8 +66,7 @@ extern BfStatus bifang_pass_read(const BifangPass *p, const BfInput *input, BfAr
 /* prefetch.c: the inputs before that one were read. Starts to fetch it and those after it. */
 extern void bifang_pass_prefetch(BifangPass *p, int next);
 
-/* spool.c: the rows of all inputs, grouped by their index. Damaged ledgers are added to the pass.
- * Returns NULL where reading input by input is cheaper. */
+/* spool.c: the rows of all inputs, grouped by their index. Returns NULL where reading input by input is cheaper. */
 extern BifangSort *bifang_spool_begin(BifangPass *p);
 
 /* loaded_files.c: takes the files of loads out of the inputs' ranges, and adds them to the pass's.
@@ -82,9 +80,8 @@ extern int bifang_pass_repartition(BifangPass *p, int start);
 /* pass.c: makes the files of the inputs; they go when the transaction is rolled back. */
 extern void bifang_pass_write(BifangPass *p);
 
-/* write.c: its step for one partition. False: one more ledger was found to be damaged, and nothing
- * was written. */
-extern bool bifang_pass_write_partition(BifangPass *p, const BfInput *inputs, int n);
+/* write.c: its step for one partition. */
+extern void bifang_pass_write_partition(BifangPass *p, const BfInput *inputs, int n);
 /* Removes the files, which were nobody's yet. */
 extern void bifang_pass_discard(BifangPass *p);
 /* The new files of a compaction, as a plan would have them; palloc'd. */

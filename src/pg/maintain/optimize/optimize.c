@@ -180,22 +180,16 @@ prepare_passes(void *arg, BifangUpdate *update)
 	bifang_commit_propose(update, &o->t, o->metadata_path);
 }
 
-/* The first portion that is not all damaged. */
 static void
 write_log(Optimize *o)
 {
 	List *ledgers = bifang_ledgers_at_work(o->t.row.id, o->t.ice, o->snap);
-	int64 first = 0;
 
-	do
-	{
-		bifang_pass_discard(&o->log);
-		o->log = begin_pass(o);
-		o->log.inputs = bifang_inputs_of_log(o->arena, o->log.lake, ledgers, first, o->whole);
-		o->log.adopts = o->request->rewrite != BF_REWRITE_ALL && o->request->target_bytes == 0;
-		bifang_pass_write(&o->log);
-		first = o->log.inputs.next_ledger;
-	} while (o->log.n_done == 0 && first != 0);
+	bifang_pass_discard(&o->log);
+	o->log = begin_pass(o);
+	o->log.inputs = bifang_inputs_of_log(o->arena, o->log.lake, ledgers, o->whole);
+	o->log.adopts = o->request->rewrite != BF_REWRITE_ALL && o->request->target_bytes == 0;
+	bifang_pass_write(&o->log);
 }
 
 static void

@@ -65,8 +65,7 @@ bifang_pass_write(BifangPass *p)
 			continue;
 		}
 		n = bf_inputs_partition(inputs, start);
-		while (!bifang_pass_write_partition(p, &inputs->all[start], n))
-			CHECK_FOR_INTERRUPTS();
+		bifang_pass_write_partition(p, &inputs->all[start], n);
 	}
 	bifang_pass_prefetch(p, inputs->n);
 	if (p->spool != NULL)

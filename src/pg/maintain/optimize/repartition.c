@@ -113,7 +113,7 @@ bifang_pass_repartition(BifangPass *p, int start)
 	writing.n_done = 0;
 	MemoryContextSwitchTo(scratch.caller);
 	for (int i = 0; i < writing.inputs.n; i++)
-		(void) bifang_pass_write_partition(&writing, &writing.inputs.all[i], 1);
+		bifang_pass_write_partition(&writing, &writing.inputs.all[i], 1);
 	bifang_sort_end(g.rows);
 	bifang_scratch_end(scratch);
 	p->files = writing.files;

@@ -9,7 +9,6 @@
 #include "miscadmin.h"
 #include "utils/memutils.h"
 
-#include "lake/maintain/damage.h"
 #include "lake/maintain/runs.h"
 #include "pg/dml/files/sort.h"
 #include "pg/maintain/damage.h"
@@ -83,12 +82,8 @@ bifang_spool_begin(BifangPass *p)
 		status = spool_ledger(p, spool, run, end, &err);
 		MemoryContextSwitchTo(caller);
 		MemoryContextReset(cxt);
-		if (status == BF_OK)
-			continue;
-		if (!bf_ledger_row_is_damaged(ledger, &err))
-			bifang_report(&err);
-		bifang_ledger_passed_over(ledger, &err, "is not optimized");
-		p->damaged = lappend(p->damaged, unconstify(BifangLedger *, ledger));
+		if (status != BF_OK)
+			bifang_ledger_report(ERROR, ledger, &err, "cannot be flushed");
 	}
 	MemoryContextDelete(cxt);
 	pfree(runs);

@@ -9,7 +9,6 @@
 #include "miscadmin.h"
 #include "utils/memutils.h"
 
-#include "lake/maintain/damage.h"
 #include "lake/maintain/late_deletes.h"
 #include "lake/maintain/runs.h"
 #include "pg/dml/files/sort.h"
@@ -43,13 +42,14 @@ add_file(BifangPass *p, const BfInput *input, const BfIceNewFile *file)
 	p->bytes += f->file_size;
 }
 
-/* The files from the n-th on. */
-static void
-take_back(BifangPass *p, int n)
+void
+bifang_pass_discard(BifangPass *p)
 {
 	List *paths = NIL;
 
-	while (p->n_files > n)
+	p->n_files -= p->adopted.n;
+	p->adopted.n = 0;
+	while (p->n_files > 0)
 	{
 		const BfIceNewFile *f = &p->files[--p->n_files];
 
@@ -60,14 +60,6 @@ take_back(BifangPass *p, int n)
 	if (paths != NIL)
 		bifang_store_remove(p->lake->table->location.store, paths);
 	Assert(p->rows >= 0 && p->bytes >= 0);
-}
-
-void
-bifang_pass_discard(BifangPass *p)
-{
-	p->n_files -= p->adopted.n;
-	p->adopted.n = 0;
-	take_back(p, 0);
 	if (p->moves != NULL)
 		bifang_moves_free(p->moves);
 	p->moves = NULL;
@@ -99,8 +91,7 @@ copy_rows(const BifangPass *p, const BfInput *input, BifangFileWriter *w, BfErro
 	return status;
 }
 
-/* Returns a ledger that was found to be damaged; then the files are of no use. */
-static const BifangLedger *
+static void
 copy_inputs(BifangPass *p, const BfInput *inputs, int n, BifangFileWriter *w)
 {
 	const BfBatch *batch;
@@ -110,8 +101,6 @@ copy_inputs(BifangPass *p, const BfInput *inputs, int n, BifangFileWriter *w)
 	{
 		const BifangLedger *l = inputs[i].ledger;
 
-		if (list_member_ptr(p->damaged, l))
-			continue;
 		if (p->spool == NULL)
 			bifang_pass_prefetch(p, (int) (&inputs[i] - p->inputs.all));
 		while (p->spool != NULL &&
@@ -119,18 +108,12 @@ copy_inputs(BifangPass *p, const BfInput *inputs, int n, BifangFileWriter *w)
 			bifang_file_writer_put(w, batch, bifang_sort_places(p->spool));
 		if (p->spool == NULL && (l == NULL || inputs[i].ranges.n > 0) &&
 			copy_rows(p, &inputs[i], w, &err) != BF_OK)
-		{
-			if (l == NULL || !bf_ledger_row_is_damaged(l, &err))
-				bifang_report(&err);
-			bifang_ledger_passed_over(l, &err, "is not optimized");
-			return l;
-		}
+			bifang_ledger_report(ERROR, l, &err, "cannot be flushed");
 		p->done[p->n_done++] = inputs[i].file;
 		if (inputs[i].file->path != NULL)
 			bifang_progress_add(1, inputs[i].file->file_size);
 	}
 	bifang_file_writer_end_partition(w);
-	return NULL;
 }
 
 /* The partition's rows are in the files from the first on; if there are none, they are void. */
@@ -157,21 +140,19 @@ threads_for(const BfInput *inputs, int n)
 	return Max(Min(bifang_threads_for(rows) - 1, max_parallel_maintenance_workers), 0);
 }
 
-bool
+void
 bifang_pass_write_partition(BifangPass *p, const BfInput *inputs, int n)
 {
 	const BifangScratch scratch = bifang_scratch_begin("bifang partition");
 	BifangFileWriter *w = bifang_file_writer_new(
 		&(BifangFileWriterSpec){p->lake->table, &p->layout, p->place, p->target_bytes, p->moves,
 								.n_threads = threads_for(inputs, n)});
-	const int first_done = p->n_done;
 	const int first_file = p->n_files;
-	const BifangLedger *damaged;
 	BfIceNewFile file;
 
 	p->deletes = bifang_delete_set_new(scratch.cxt, p->lake->table, true, NULL,
 									   palloc0(sizeof(BfDeleteCounters)));
-	damaged = copy_inputs(p, inputs, n, w);
+	copy_inputs(p, inputs, n, w);
 	bifang_file_writer_drop_rows(w);
 	MemoryContextSwitchTo(scratch.caller);
 	while (bifang_file_writer_next(w, p->arena, &file))
@@ -179,13 +160,7 @@ bifang_pass_write_partition(BifangPass *p, const BfInput *inputs, int n)
 	bifang_scratch_end(scratch);
 	p->deletes = NULL;
 	if (p->moves != NULL)
-		note_files(p, damaged == NULL ? first_file : p->n_files);
-	if (damaged == NULL)
-		return true;
-	p->damaged = lappend(p->damaged, unconstify(BifangLedger *, damaged));
-	p->n_done = first_done;
-	take_back(p, first_file);
-	return false;
+		note_files(p, first_file);
 }
 
 BfIceDataFile *

@@ -94,7 +94,7 @@ is("$rc $out", '0 4|32', 'a commit names the rows of damaged ledgers, too');
 ($rc, $out, $err) = outcome($node, q{SELECT count(*) FROM d WHERE i = 205});
 like($err, qr/entry \d+ is missing|damaged|cut off/, 'and no condition leaves them out');
 
-# A commit looks into ledgers for partitions; those that it can't read are left where they are. Of four ledgers the
+# A commit looks into ledgers for partitions; it fails if it can't read one. Of four ledgers the
 # first is damaged as a directory, the second as an offload file.
 sql(q{
 	CREATE TABLE years (y int, i int) PARTITION BY LIST (y);
@@ -114,16 +114,15 @@ sql("DELETE FROM bifang.stored_file WHERE '$dirs[1]' LIKE '%/' || path");
 truncate($node->data_dir . '/base/' . sql(q{SELECT oid FROM pg_database WHERE datname = 'postgres'}) . "/$dirs[1]", 500) or die "truncate: $!";
 truncate($node->data_dir . "/$dirs[3]/$log", 100) or die "truncate: $!";
 ($rc, $out, $err) = outcome($node, q{SELECT rows FROM bifang.commit('years')});
-is($out, '90', 'two of four are committed, and the other partition');
-like($err, qr/WARNING: .*ledger $_ of table "y1" is damaged and is not committed.*HINT: .*bifang.repair\(\)/s, 'a damaged one is told of') for @ids[1, 3];
+like($err, qr/ERROR: .*ledger $ids[1] of table "y1" is damaged and cannot be committed.*HINT: .*bifang.repair\(\)/s, 'a damaged one is told of');
 is(sql(q{SELECT string_agg(subject, '; ' ORDER BY subject) FROM bifang.check('years')}), "y1: ledger $ids[1]; y1: ledger $ids[3]", 'check names both');
 like((outcome($node, 'SELECT count(*) FROM y1'))[2], qr/ERROR/, 'nobody reads less than there was');
-($rc, $out, $err) = outcome($node, q{SELECT bifang.roll('years'); SELECT ledgers FROM bifang.offload('years'); SELECT count(*) FROM bifang.manifest('y1'); SELECT bifang.remove_garbage() > 0});
+($rc, $out, $err) = outcome($node, q{SELECT bifang.roll('years'); SELECT ledgers FROM bifang.offload('years'); SELECT bifang.remove_garbage() > 0});
 is($rc, 0, 'nor does it stop other work');
-is($out, "2\n2\n10\nt", 'which is done for the others');
+is($out, "2\n2\nt", 'which is done for the others');
 is(sql(q{SELECT count(*), sum(last_entry - first_entry + 1) FROM bifang.repair('y1')}), '2|60', 'repair ends them');
 is(sql(q{SELECT count(*) FROM y1}), 60, 'then the rest can be read');
-is(sql(q{SELECT rows FROM bifang.commit('years')}), 0, 'nothing else is left to commit');
+is(sql(q{SELECT rows FROM bifang.commit('years')}), 90, 'and committed');
 is(sql(q{SELECT count(*) FROM bifang.check('years')}), 0, 'check is content');
 
 # A directory of ledgers that can't be looked into: of others all goes that may.

@@ -77,7 +77,7 @@ is(differences($node), $same, 'and moved again');
 is(troubles($node), '', 'check agrees');
 is(sql("SELECT string_agg(DISTINCT f.format, ',') FROM bifang.files('t') f"), 'parquet', 'all is Parquet');
 
-# A damaged ledger's rows stay; those of others move.
+# Other engines would see the table without a damaged ledger's rows, so none move.
 sql(both(3, 100));
 sql("SELECT bifang.roll('t'), bifang.commit('t')");
 sql(both(4, 100));
@@ -90,13 +90,12 @@ seek $out, -20, 2;
 print $out "\0" x 20;
 close $out;
 my ($rc, $said, $err) = $node->psql('postgres', "SELECT rows FROM bifang.optimize('t')");
-is("$rc $said", '0 100', 'the other ledger moves');
-like($err, qr/WARNING: .*ledger .*is not optimized/s, 'what does not is told');
+like($err, qr/ERROR: .*ledger .*is damaged and cannot be flushed.*bifang.repair/s, 'the flush fails');
 open $out, '>', $log or die;
 print $out $bytes;
 close $out;
 is(differences($node), $same, 'mended, its rows are there');
-is(sql("SELECT rows FROM bifang.optimize('t')"), '100', 'and move');
+is(sql("SELECT rows FROM bifang.optimize('t')"), '200', 'and move');
 is(differences($node), $same, 'all rows');
 is(troubles($node), '', 'check agrees');
 
