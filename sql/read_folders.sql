@@ -61,11 +61,13 @@ CALL put('ring/b/b.parquet', 'SELECT 2 AS id');
 CALL shell('cd read_folders/ring && ln -s ../b a/next && ln -s ../a b/next');
 SELECT ids('ring/a'), ids('ring/a/**/*.parquet');
 
--- Other files are counted in a warning. A damaged Parquet file is an error, whatever its name.
+-- A README and an empty file are skipped. Another file is an error, and so is a damaged Parquet file, whatever its name.
 CALL shell('cd read_folders/tree && echo notes >README && touch x/empty');
 SELECT ids('tree');
 SELECT failure($$SELECT ids('tree/R*')$$);
-CALL shell('cd read_folders/tree && head -c 40 a.parquet >cut');
+CALL shell('cd read_folders/tree && echo 1,2 >more.csv');
+SELECT failure($$SELECT ids('tree')$$);
+CALL shell('cd read_folders/tree && rm more.csv && head -c 40 a.parquet >cut');
 SELECT left(failure($$SELECT ids('tree/c*')$$), 15);
 CALL shell('cd read_folders/tree && rm cut README x/empty');
 

@@ -127,12 +127,13 @@ set_inferred_apart(const BfTableOptions *o, BfFlatOptions *f)
 BfStatus
 bf_options_flat(const BfTableOptions *o, BfFlatOptions *out, BfRefusal *r)
 {
-	const uint8_t escape = (uint8_t) (o->escape != 0 ? o->escape : o->quote);
+	const uint8_t quote = o->quote.is_set ? o->quote.character : '"';
+	const uint8_t escape = o->escape != 0 ? o->escape : quote;
 
-	if (o->delimiter != 0 && (o->delimiter == o->quote || o->delimiter == escape))
+	if (o->delimiter != 0 && (o->delimiter == quote || o->delimiter == escape))
 		return bf_refuse(r, BF_REFUSED_VALUE, NULL, NULL,
 						 "option \"delimiter\" must differ from \"quote\" and \"escape\"");
-	if (o->comment != 0 && (o->comment == o->delimiter || o->comment == o->quote))
+	if (o->comment != 0 && (o->comment == o->delimiter || o->comment == quote))
 		return bf_refuse(r, BF_REFUSED_VALUE, NULL, NULL,
 						 "option \"comment\" must differ from \"delimiter\" and \"quote\"");
 	*out = (BfFlatOptions){.header = o->header > BF_HEADER_OFF ? BF_HEADER_ON : o->header,
@@ -144,7 +145,9 @@ bf_options_flat(const BfTableOptions *o, BfFlatOptions *out, BfRefusal *r)
 						   .bad_records = o->bad_records,
 						   .replaces_text = o->invalid_text == BF_INVALID_TEXT_REPLACE,
 						   .delimiter = o->delimiter,
-						   .quote = o->quote,
+						   .quote = quote,
+						   .has_quote = o->quote.is_set,
+						   .encoding = o->encoding,
 						   .escape = escape,
 						   .decimal_separator = (uint8_t) o->decimal_separator,
 						   .date_order = o->date_order,

@@ -12,7 +12,7 @@
 /* Looks up a Parquet compression codec by name. */
 extern BfStatus bf_options_codec(const char *name, BfCodec *out, BfRefusal *r) BF_MUST_CHECK;
 /* Converts table options to the settings of the CSV and JSON readers. The caller adds `json`,
- * `null`, the code page and the time zone directory. */
+ * `null` and the time zone directory. */
 extern BfStatus
 bf_options_flat(const BfTableOptions *o, BfFlatOptions *out, BfRefusal *r) BF_MUST_CHECK;
 /* Sets a column's members `given` and `usual` from its options. */

@@ -18,8 +18,8 @@
 	  "over a file's column of the same name.")                                                    \
 	X(raw_files, "raw_files", BOOL, ON_TABLE | ON_IMPORT, \
 	  VALUE("false"), ANYONE, FILES, \
-	  "Reads the data files of a Delta Lake, Hudi or Iceberg table as plain files, including "     \
-	  "deleted rows.")                                                                             \
+	  "Reads the data files of a Delta Lake, Hudi or Iceberg table or of a Spark stream as plain " \
+	  "files, including deleted and repeated rows.")                                                                             \
 	X(as_table, "as_table", TEXT, ON_IMPORT, \
 	  NO_DEFAULT, ANYONE, FILES, \
 	  "Imports all files of the location as one table with this name.")
@@ -50,7 +50,7 @@
 	  TOLD("a comma, semicolon, tab or bar, as the file has it"), ANYONE, DELIMITED, \
 	  "The character between fields.") \
 	X(quote, "quote", QUOTE, ON_TABLE | ON_IMPORT, \
-	  VALUE("\""), ANYONE, DELIMITED, \
+	  TOLD("a double quote"), ANYONE, DELIMITED, \
 	  "The character around quoted fields. With '', no field is quoted.") \
 	X(escape, "escape", CHARACTER, ON_TABLE | ON_IMPORT, \
 	  TOLD("the quote"), ANYONE, DELIMITED, \
@@ -66,7 +66,7 @@
 	  "Symbols to drop around numbers, such as '$, %'. With '()', brackets mean a minus.") \
 	X(encoding, "encoding", ENCODING, ON_TABLE | ON_IMPORT, \
 	  VALUE("UTF8"), ANYONE, FLAT, \
-	  "An encoding such as WIN1252, SJIS, GBK or BIG5, for files not in UTF-8 or UTF-16.") \
+	  "The encoding of files without a byte order mark, such as WIN1252, SJIS or UTF-16LE.") \
 	X(decimal_separator, "decimal_separator", DECIMAL_SEPARATOR, ON_TABLE | ON_IMPORT, \
 	  TOLD("as the column's first values show"), ANYONE, DELIMITED, \
 	  "The character before a number's decimals. The other one can group thousands.") \

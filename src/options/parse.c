@@ -228,8 +228,10 @@ take_character(const BfOption *d, const char *value, void *at, BfRefusal *r)
 static BfStatus
 take_quote(const BfOption *d, const char *value, void *at, BfRefusal *r)
 {
-	*(uint8_t *) at = 0;
-	return value[0] != '\0' ? take_character(d, value, at, r) : BF_OK;
+	BfQuoteOption *quote = at;
+
+	*quote = (BfQuoteOption){.is_set = true};
+	return value[0] != '\0' ? take_character(d, value, &quote->character, r) : BF_OK;
 }
 
 static BfStatus
@@ -339,8 +341,9 @@ OPTION_TYPE(MEGABYTES, int32_t, .kind = "megabytes", .unit = BF_AMOUNT_MEGABYTES
 OPTION_TYPE(PORT, const char *, .kind = "port number", .take = take_port);
 OPTION_TYPE(MODE, int32_t, .kind = "octal mode", .take = take_mode);
 OPTION_TYPE(CHARACTER, uint8_t, .kind = "character", .take = take_character);
-OPTION_TYPE(QUOTE, uint8_t, .kind = "character", .take = take_quote);
-OPTION_TYPE(ENCODING, int, .kind = "encoding", .take = take_nothing, .rest = BF_REST_ENCODING);
+OPTION_TYPE(QUOTE, BfQuoteOption, .kind = "character", .take = take_quote);
+OPTION_TYPE(ENCODING, const char *, .kind = "encoding", .take = take_nothing,
+			.rest = BF_REST_ENCODING);
 OPTION_TYPE(BOOL, bool, .kind = "boolean", .take = take_bool);
 OPTION_TYPE(INT8, const char *, .kind = "bigint", .take = take_text, .rest = BF_REST_INT8);
 OPTION_TYPE(TIME, const char *, .kind = "timestamptz", .take = take_text, .rest = BF_REST_TIME);
@@ -423,7 +426,7 @@ OPTION_WORDS(VALUE_ROWS, {"record", BF_VALUE_ROWS_RECORD}, {"array", BF_VALUE_RO
 			 {"lines", BF_VALUE_ROWS_LINES});
 OPTION_WORDS(ENVELOPE, {"none", BF_ENVELOPE_NONE}, {"debezium", BF_ENVELOPE_DEBEZIUM});
 OPTION_WORDS(TIME_UNIT, {"s", BF_UNIT_S}, {"ms", BF_UNIT_MS}, {"us", BF_UNIT_US},
-			 {"ns", BF_UNIT_NS});
+			 {"ns", BF_UNIT_NS}, {"days", BF_UNIT_DAYS});
 OPTION_WORDS(BROKERS_DOWN, {"error", BF_DOWN_ERROR}, {"warn", BF_DOWN_WARN});
 OPTION_WORDS(META, {"ledger", BF_FACT_LEDGER}, {"entry", BF_FACT_ENTRY},
 			 {"timestamp", BF_FACT_TIMESTAMP}, {"tier", BF_FACT_TIER}, {"file", BF_FACT_FILE},

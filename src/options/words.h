@@ -4,6 +4,9 @@
 #ifndef BF_OPTIONS_WORDS_H
 #define BF_OPTIONS_WORDS_H
 
+#include <stdbool.h>
+#include <stdint.h>
+
 typedef enum BfIsolation
 {
 	BF_READ_COMMITTED, /* default */
@@ -118,6 +121,12 @@ typedef enum BfReplicaIdentity
 	BF_REPLICA_KEY,
 	BF_REPLICA_FULL
 } BfReplicaIdentity;
+
+typedef struct BfQuoteOption
+{
+	bool is_set;
+	uint8_t character; /* 0: no field is quoted */
+} BfQuoteOption;
 
 typedef enum BfHiveMode
 {

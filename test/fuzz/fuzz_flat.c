@@ -152,8 +152,6 @@ check_bad_records(BfArena *a, BfSource *source, Table *t, const Result *whole)
 int
 bf_fuzz_flat(const uint8_t *data, size_t size)
 {
-	static const uint16_t code_page[128] = {0x20ac, 0, 0xe9};
-	static const uint16_t code_pairs[128 * 256] = {[0x12c] = 0x8868, [0x181] = 0x30dd};
 	FuzzInput in = {data, size};
 	const uint64_t flags = fuzz_take(&in, 1);
 	const uint64_t choice = fuzz_take(&in, 1);
@@ -168,8 +166,9 @@ bf_fuzz_flat(const uint8_t *data, size_t size)
 									 : (flags & 4) != 0 ? '\\'
 														: '"',
 						   .null = (flags & 16) != 0 ? "NA" : "",
-						   .code_page = flags >= 224 ? code_page : NULL,
-						   .code_pairs = flags >= 240 ? code_pairs : NULL,
+						   .encoding = flags >= 240	  ? "CP932"
+									   : flags >= 224 ? "CP1252"
+													  : NULL,
 						   .checks_text = (flags & 32) == 0,
 						   .allows_missing = (flags & 64) != 0,
 						   .record_bytes_max = 16 + 2 * (uint32_t) limit,

@@ -24,6 +24,7 @@ my %pure = map { $_ => 1 } qw(memcpy memmove memset memcmp memchr strlen strcmp 
 my @library = (
 	[qr/^codec$/, qr/^(ZSTD_|LZ4F?_|snappy_|BrotliDecoder|(inflate|deflate)[A-Z0-9]|(inflate|deflate)$|crc32_z$)/],
 	[qr/^(avro|net|store|iceberg|catalogs|rest)$/, qr/^json_/],
+	[qr/^io$/, qr/^iconv(_open|_close)?$/],
 	[qr/^base$/, qr/^XXH3_64bits/],
 	[qr/^(read|engine)$/, qr/^XXH3_128bits/],
 	[qr/^kernels$/, qr/^(_mm|__crc32c|__builtin_arm_crc32c|v\w+_[su]\d+$)/],

@@ -418,6 +418,11 @@ put_checked(BfiFlatColumn *c, int32_t row, BfError *err)
 		return blame_type(
 			c, refuse(c, text_of(c), "has a time of day", "Declare the column as timestamp.", err),
 			err);
+	if (c->put.field->type.kind == BF_KIND_DATE && c->member.unit == BF_UNIT_NONE &&
+		c->node != NULL && c->node->kind == BF_JSON_NUMBER &&
+		bfi_cell_year(&(BfiCell){.ptr = c->node->text.ptr, .len = c->node->text.len}) != 0)
+		return refuse(c, text_of(c), "can be a year, or count days since 1970",
+					  "Declare the column as integer, or set its option \"unit\" to 'days'.", err);
 	if (!v->doubts_unit)
 		return BF_OK;
 	return blame_type(c,

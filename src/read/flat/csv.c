@@ -158,6 +158,7 @@ bfi_csv_open(BfFlatFile *f, BfError *err)
 	f->totals.offset = -1;
 	BF_NEW_RAW(f->arena, f->record.cells, BFI_CELLS_MAX, err);
 	BF_TRY(find_layout(f, err));
+	BF_TRY(bfi_layout_check(f, err));
 	if (f->layout.n_cells == 0)
 		return BF_OK;
 	f->before = f->layout.header.ptr == NULL && f->layout.n_cells == 1 ? '\n' : 0;
@@ -286,7 +287,7 @@ take_empty_line(BfFlatFile *f)
 	return false;
 }
 
-/* Counts the record if it is left out. A header that sorting has moved down is no repetition. */
+/* Counts an empty row that is left out. */
 static inline bool
 is_row(const BfFlatFile *f)
 {
@@ -296,11 +297,17 @@ is_row(const BfFlatFile *f)
 	if (bfi_record_is_empty(r))
 		return (r->n > 1 || l->n_cells == 1) &&
 			   (*r->start != l->dialect.comment || *r->start == 0) && keeps_empty_row(f);
-	if (!repeats_header(l, r))
-		return true;
-	if (bfi_input_offset(&f->in, r->start) != l->header_offset)
-		bfi_leave_out(f, BF_LEFT_HEADER, bfi_input_offset(&f->in, r->start), 1, NULL);
-	return false;
+	return !repeats_header(l, r);
+}
+
+/* Many writers of TSV quote nothing. Two stray quotes then join whole rows into one of the right
+ * width, whereas a quoted value seldom has lines with a tab for each column. */
+static inline bool
+may_join_rows(const BfFlatFile *f, const BfiRecord *r)
+{
+	return f->layout.dialect.delimiter == '\t' && !f->table.options->has_quote &&
+		   memchr(r->start, '"', (size_t) (r->end - r->start)) != NULL && r->n > 1 &&
+		   bfi_csv_joined(&f->layout, r) != BFI_JOINS_NOTHING;
 }
 
 BfStatus
@@ -328,6 +335,11 @@ bfi_csv_next(BfFlatFile *f, bool *found, BfError *err)
 	} while (!is_row(f));
 	if (!bfi_layout_fits(&f->layout, in->options, r))
 		return refuse_width(f, err);
+	if (may_join_rows(f, r))
+		return bfi_input_fail(in, r->start, "the quoted value has lines that can be rows",
+							  "Set option \"quote\" to '' if quotes are ordinary characters, or to "
+							  "'\"' if the lines are one value.",
+							  err);
 	/* This is no bad record, since the rows below it would be misread. */
 	if (bfi_layout_is_like_header(&f->layout, r))
 		return bfi_input_fail(in, r->start, "the line is the header in another order or spelling",

@@ -72,20 +72,16 @@ typedef struct BfFlatOptions
 	BfBadRecords bad_records;
 	uint8_t delimiter; /* field delimiter; 0 to detect it in each file */
 	uint8_t quote;	   /* quote character; 0 disables quoting */
+	bool has_quote;	   /* an option has set it */
 	uint8_t escape;
 	const char *null;
 	uint8_t decimal_separator; /* '.' or ','; 0 to detect it in each file */
 	BfDateOrder date_order;
-	/* Maps the bytes from 128 on to Unicode characters, with 0 for an undefined byte. NULL for
-	 * UTF-8 and UTF-16. */
-	const uint16_t *code_page;
-	/* Maps two-byte characters to Unicode, indexed by 256 * (first - 128) + second. NULL for a
-	 * single-byte encoding. */
-	const uint16_t *code_pairs;
-	bool checks_text;	 /* invalid UTF-8 is an error; otherwise it is passed on */
-	bool replaces_text;	 /* invalid UTF-8 that is passed on will become U+FFFD */
-	bool allows_missing; /* records may lack columns */
-	bool allows_narrow;	 /* a whole file may lack columns */
+	const char *encoding; /* of files without a byte order mark, for iconv; NULL for UTF-8 */
+	bool checks_text;	  /* invalid UTF-8 is an error; otherwise it is passed on */
+	bool replaces_text;	  /* invalid UTF-8 that is passed on will become U+FFFD */
+	bool allows_missing;  /* records may lack columns */
+	bool allows_narrow;	  /* a whole file may lack columns */
 	bool needs_names; /* a header without the columns' names is an error, even with option header */
 	bool keeps_empty_rows; /* a line whose fields are all empty is a row */
 	const char *zone_dir;  /* directory of time zone files, as in BfValueSpec */
@@ -163,11 +159,6 @@ extern bool bf_flat_needs_columns(const BfFlatFile *f);
 /* True if the first JSON objects lack a column but have a member that no column reads, as after a
  * rename. `note` then names both. */
 extern bool bf_flat_doubts_members(const BfFlatFile *f, BfError *note);
-/* True if other columns decide how a column's first values are read. `note` then names all such
- * columns. */
-extern bool bf_flat_doubts_spelling(const BfFlatFile *f, BfError *note);
-/* True if a few characters at the file's beginning have overruled the option encoding. */
-extern bool bf_flat_doubts_encoding(const BfFlatFile *f, BfError *note);
 
 /* Whether reading a column relies on the guess that the point in 1.234 is a decimal point. */
 typedef enum BfFlatPoint
@@ -193,15 +184,11 @@ extern BfStatus
 bf_flat_reader(BfFlatFile *f, const BfProjection *projection, const int32_t *columns,
 			   BfFlatPiece piece, BfReader **out, BfError *err) BF_MUST_CHECK;
 
-/* The reasons why a line gives no row, with the most serious one first. Comments, lines that an
- * option skips by their place, and blank lines between rows of several fields do not count. */
+/* The reasons why a line that can be a row gives none, with the more serious one first. */
 typedef enum BfLeftOutKind
 {
 	BF_LEFT_BAD,
-	BF_LEFT_FITTING_TITLE,
 	BF_LEFT_EMPTY,
-	BF_LEFT_TITLE,
-	BF_LEFT_HEADER,
 	BF_LEFT_KINDS
 } BfLeftOutKind;
 
@@ -280,18 +267,12 @@ typedef enum BfFlatReading
 	BF_READS_OF_NUMBERS = (1 << 5) - 1,
 	BF_READS_DAY_FIRST = 1 << 5, /* a date is valid only with the day first */
 	BF_READS_MONTH_FIRST = 1 << 6,
-	BF_READS_EITHER_FIRST = 1 << 7,
-	/* The characters inside the dates that do not begin with the year. */
-	BF_READS_SLASHES = 1 << 8,
-	BF_READS_POINTS = 1 << 9,
-	BF_READS_HYPHENS = 1 << 10,
-	BF_READS_PUNCTUATION = 7 << 8
+	BF_READS_EITHER_FIRST = 1 << 7
 } BfFlatReading;
 
 /* May a column whose numbers have only these readings take the decimal separator of other columns?
  */
-extern bool bf_flat_may_follow(uint32_t readings, bool is_declared_integer, uint8_t separator,
-							   uint8_t delimiter);
+extern bool bf_flat_may_follow(uint32_t readings, bool is_declared_integer, uint8_t separator);
 extern bool bf_flat_is_declared_integer(const BfFlatColumn *c);
 
 /* The schema and layout that were inferred from a file's first records. */
@@ -308,22 +289,14 @@ typedef struct BfFlatGuess
 	uint8_t delimiter;
 	bool has_header;
 	int32_t n_title_lines;
-	bool lacks_header;		  /* the first record seems to be data, and no option says so */
-	bool doubts_header;		  /* the first record is taken as the header, on weak evidence */
-	bool has_second_header;	  /* the first record of data seems to continue the header */
-	bool has_blank_delimiter; /* the only column seems to hold numbers separated by blanks */
-	bool has_single_quotes;	  /* all values of a column stand between single quotes */
-	bool is_by_position;	  /* no header has the names of the table's columns */
+	bool is_by_position; /* no header has the names of the table's columns */
 	/* Results for JSON files. */
 	const char *array_name; /* path of an array that may hold the rows, quoted for SQL; or NULL */
 	bool *has_column;		/* for each declared column, whether the file has it */
-	/*
-	 * For each declared column, whether it is a date column with a number that looks like a year.
-	 */
-	bool *has_year;
 } BfFlatGuess;
 
-/* Infers the schema and layout from the first `bytes` of the file's text. */
+/* Infers the schema and layout from the first `bytes` of the file's text. A layout that is in doubt
+ * gives BF_ERR_VALUE, with the option that settles it in the hint. */
 extern BfStatus bf_flat_guess(BfArena *a, BfSource *source, const BfFlatOptions *options,
 							  int64_t bytes, BfFlatGuess *out, BfError *err) BF_MUST_CHECK;
 /* Infers the layout of a file with declared columns. The result is as from bf_flat_guess(), without

@@ -272,107 +272,6 @@ survey_record(Guesser *g, BfError *err)
 	return BF_OK;
 }
 
-static BfKind
-kind_at(const BfiRecord *r, int32_t i)
-{
-	return i < r->n ? bfi_text_kind(bfi_cell_trimmed(&r->cells[i])) : BF_KIND_NULL;
-}
-
-/* Has the first record no values, and a word above a column of numbers? */
-static bool
-begins_with_units(const BfFlatOptions *options, const BfiLayout *l)
-{
-	bool found = false;
-
-	for (int32_t i = 0; l->n_sample > 1 && i < l->sample->n; i++)
-	{
-		const BfKind own = kind_at(l->sample, i);
-		BfType below = {.kind = BF_KIND_NULL};
-
-		if (own != BF_KIND_NULL && own != BF_KIND_STRING)
-			return false;
-		for (int32_t k = 1; own == BF_KIND_STRING && k < l->n_sample; k++)
-			below = bf_flat_wider(below, (BfType){.kind = kind_at(&l->sample[k], i)});
-		found |= (below.kind == BF_KIND_INT64 || below.kind == BF_KIND_DECIMAL) &&
-				 !bfi_number_is_code(bfi_cell_trimmed(&l->sample->cells[i])) &&
-				 !bfi_is_null_word(bfi_cell_trimmed(&l->sample->cells[i])) &&
-				 !bfi_cell_is_null(options, &l->sample->cells[i], false);
-	}
-	return found;
-}
-
-/* As "Region,Sales,,Cost," above ",2025,2026,2025,2026". */
-static bool
-begins_with_years(const BfiLayout *l)
-{
-	int32_t n_years = 0;
-	bool has_gap = false;
-
-	for (int32_t i = 0; l->n_sample > 1 && i < l->sample->n && i < l->n_cells; i++)
-	{
-		const BfiCell *c = &l->sample->cells[i];
-
-		if (bfi_cell_year(c) == 0 && bfi_cell_is_typed(c))
-			return false;
-		n_years += bfi_cell_year(c) != 0;
-		has_gap |= bfi_cell_year(c) != 0 && l->names[i][0] == '\0';
-	}
-	return n_years > 1 && has_gap;
-}
-
-/* Is the last line of the sample one cell, most of whose words are numbers? */
-static bool
-has_blank_delimiter(const BfiLayout *l)
-{
-	const BfiRecord *r = l->n_sample > 0 ? &l->sample[l->n_sample - 1] : NULL;
-	const BfView text = r != NULL && r->n == 1 ? bfi_cell_trimmed(r->cells) : (BfView){0};
-	int32_t n_numbers = 0, n_words = 0;
-
-	for (uint32_t start = 0, end = 0; start < text.len; start = ++end)
-	{
-		while (end < text.len && text.ptr[end] != ' ')
-			end++;
-		n_words += end > start;
-		n_numbers += is_number(bfi_text_kind((BfView){text.ptr + start, end - start}));
-	}
-	return l->n_cells == 1 && n_numbers > 1 && 2 * n_numbers > n_words;
-}
-
-/* Does a column have values, and all of them between single quotes? */
-static bool
-has_single_quotes(const BfiLayout *l)
-{
-	for (int32_t i = 0; i < l->n_cells && l->dialect.quote != '\''; i++)
-	{
-		const BfiRecord *r = l->sample;
-		int32_t n = 0;
-
-		for (; r < l->sample + l->n_sample; r++)
-		{
-			const BfView text = i < r->n ? bfi_cell_trimmed(&r->cells[i]) : (BfView){0};
-
-			if (text.len > 1 && text.ptr[0] == '\'' && text.ptr[text.len - 1] == '\'')
-				n++;
-			else if (text.len > 0 && !bfi_is_null_word(text))
-				break;
-		}
-		if (r == l->sample + l->n_sample && n > 0)
-			return true;
-	}
-	return false;
-}
-
-/* A line that no delimiter splits into few enough fields is taken for one cell. */
-static bool
-has_too_many_names(const BfiLayout *l)
-{
-	size_t n = 0;
-
-	for (uint32_t i = 0; l->n_cells == 1 && i < l->header.len; i++)
-		n += strchr(",;\t|", l->header.ptr[i]) != NULL;
-	return n >= BFI_CELLS_MAX;
-}
-
 /* A delimiter at the end of each line makes no column. */
 static BfStatus
 finish_csv(const Guesser *g, BfError *err)
@@ -502,7 +401,7 @@ note_array(const Guesser *g, BfError *err)
 
 	if (g->n_records > 1 && g->schema->n_fields > 1)
 		g->out->array_name = NULL;
-	if (array != NULL && g->file->has_json_lines &&
+	if (array != NULL && g->file->has_json_lines && g->options->array_path == NULL &&
 		(write_path(top, array, false, path) || write_path(top, array, true, path)))
 		BF_TRY_PTR(g->arena, g->out->array_name, bf_arena_strdup(g->arena, path), err);
 	return BF_OK;
@@ -546,10 +445,6 @@ survey_object(Guesser *g, BfError *err)
 		BF_TRY(bfi_json_find_member(f, c, err));
 		g->out->has_column[i] |= c->node != NULL;
 		g->out->readings[i] |= bfi_json_readings(f, c);
-		g->out->has_year[i] |=
-			c->node != NULL && c->node->kind == BF_JSON_NUMBER &&
-			c->put.field->type.kind == BF_KIND_DATE && c->member.unit == BF_UNIT_NONE &&
-			bfi_cell_year(&(BfiCell){.ptr = c->node->text.ptr, .len = c->node->text.len}) != 0;
 	}
 	return BF_OK;
 }
@@ -604,18 +499,11 @@ begin(BfFlatFile *f, BfFlatGuess *out)
 {
 	const BfFlatOptions *o = f->table.options;
 	const BfiLayout *l = &f->layout;
-	const bool has_header = l->header.ptr != NULL;
 
-	*out = (BfFlatGuess){
-		.delimiter = l->n_cells > 0 ? l->dialect.delimiter : 0,
-		.has_header = has_header,
-		.n_title_lines = l->n_title_lines,
-		.doubts_header = l->doubts_header,
-		.has_single_quotes = has_single_quotes(l),
-		.is_by_position = f->table.n_columns > 0 ? l->by_position : !has_names(l),
-		.has_blank_delimiter = o->delimiter == 0 && has_blank_delimiter(l),
-		.has_second_header = has_header && (begins_with_units(o, l) || begins_with_years(l)),
-		.lacks_header = o->header == BF_HEADER_AUTO && l->n_cells > 0 && !has_header};
+	*out = (BfFlatGuess){.delimiter = l->n_cells > 0 ? l->dialect.delimiter : 0,
+						 .has_header = l->header.ptr != NULL,
+						 .n_title_lines = l->n_title_lines,
+						 .is_by_position = f->table.n_columns > 0 ? l->by_position : !has_names(l)};
 	return (Guesser){
 		.arena = f->arena, .file = f, .options = o, .out = out, .schema = &out->schema};
 }
@@ -630,11 +518,6 @@ bf_flat_guess(BfArena *a, BfSource *source, const BfFlatOptions *options, int64_
 	int32_t n;
 
 	BF_TRY(bf_flat_open(a, source, (BfFlatTable){options, none, 0}, &f, err));
-	if (has_too_many_names(&f->layout))
-	{
-		bf_error(err, BF_ERR_LIMIT, "the first line has more than %d fields", BFI_CELLS_MAX);
-		return bfi_input_blame(&f->in, f->in.pos, err);
-	}
 	g = begin(f, out);
 	n = options->json ? BFI_COLUMNS_MAX : f->layout.n_cells;
 	BF_NEW(a, out->schema.fields, n, err);
@@ -655,7 +538,6 @@ bf_flat_survey(BfFlatFile *f, int64_t bytes, BfFlatGuess *out, BfError *err)
 
 	BF_NEW(f->arena, out->readings, f->table.n_columns, err);
 	BF_NEW(f->arena, out->has_column, f->table.n_columns, err);
-	BF_NEW(f->arena, out->has_year, f->table.n_columns, err);
 	BF_TRY(visit_records(&g, bytes, g.options->json ? survey_object : survey_record, err));
 	for (int32_t i = 0; i < f->table.n_columns; i++)
 		out->readings[i] |= f->columns[i].readings;

@@ -12,8 +12,6 @@
 
 #define PADDING_BYTES 8
 #define COUNTING_BYTES ((size_t) 512 << 10)
-/* For what has no character. It is no UTF-8, so option invalid_text decides. */
-#define NO_CHARACTER 0xff
 
 static const struct
 {
@@ -25,128 +23,38 @@ static const struct
 			  {"PAR1\x15", 5, "a Parquet file"},
 			  {"BZh91AY", 7, "compressed with bzip2"},
 			  {"\xfd\x37zXZ", 5, "compressed with xz"},
-			  {"\x04\x22\x4d\x18", 4, "compressed with lz4"},
-			  {"\xff\xfe\0\0", 4, "in UTF-32"},
-			  {"\0\0\xfe\xff", 4, "in UTF-32"}};
+			  {"\x04\x22\x4d\x18", 4, "compressed with lz4"}};
 
 /* ---- encodings ---- */
 
-static uint8_t *
-put_code(uint8_t *to, int32_t code)
+/* A mark of UTF-32 begins like one of UTF-16, so it comes first. */
+static const struct
 {
-	if (code != 0 && code >> 11 != 0x1b)
-		return bfi_utf8_put(to, code);
-	*to = NO_CHARACTER;
-	return to + 1;
+	const char *bytes;
+	size_t n;
+	const char *encoding;
+} marks[] = {{"\xef\xbb\xbf", 3, NULL},
+			 {"\xff\xfe\0\0", 4, "UTF-32LE"},
+			 {"\0\0\xfe\xff", 4, "UTF-32BE"},
+			 {"\xff\xfe", 2, "UTF-16LE"},
+			 {"\xfe\xff", 2, "UTF-16BE"}};
+
+/* Returns NULL for UTF-8. */
+static const char *
+encoding_of(const BfiTextInput *in)
+{
+	for (size_t i = 0; i < sizeof marks / sizeof *marks; i++)
+		if (bfi_input_left(in) >= marks[i].n && memcmp(in->pos, marks[i].bytes, marks[i].n) == 0)
+			return marks[i].encoding;
+	return in->options->encoding;
 }
 
-static int32_t
-unit_at(const BfiTextInput *in, const uint8_t *p)
-{
-	return in->encoding == BFI_UTF16LE ? bf_load16le(p) : bf_load16be(p);
-}
-
-/* Leaves a character that is not complete yet. */
-static uint8_t *
-from_utf16(const BfiTextInput *in, BfCursor *c, uint8_t *to)
-{
-	while (bf_cursor_left(c) >= (in->at_end ? 2 : 4))
-	{
-		int32_t code = unit_at(in, c->pos);
-
-		c->pos += 2;
-		if (code >> 10 == 0x36 && bf_cursor_left(c) >= 2 && unit_at(in, c->pos) >> 10 == 0x37)
-		{
-			code = 0x10000 + ((code & 0x3ff) << 10) + (unit_at(in, c->pos) & 0x3ff);
-			c->pos += 2;
-		}
-		to = put_code(to, code);
-	}
-	for (; in->at_end && c->pos < c->end; c->pos++)
-		*to++ = NO_CHARACTER;
-	return to;
-}
-
-/* Leaves a byte that may begin a pair. An ASCII character behind half a pair is kept. */
-static uint8_t *
-from_code_page(const BfiTextInput *in, BfCursor *c, uint8_t *to)
-{
-	const uint16_t *pairs = in->options->code_pairs;
-
-	for (; c->pos < c->end; c->pos++)
-	{
-		int32_t code = *c->pos < 0x80 ? *c->pos : in->options->code_page[*c->pos - 0x80];
-
-		if (code == 0 && *c->pos >= 0x80 && pairs != NULL)
-		{
-			if (bf_cursor_left(c) > 1)
-			{
-				code = pairs[bf_load16be(c->pos) - 0x8000];
-				c->pos += code != 0 || c->pos[1] >= 0x80;
-			}
-			else if (!in->at_end)
-				break;
-		}
-		to = put_code(to, code);
-	}
-	return to;
-}
-
-static bool
-is_ascii(const BfBuffer *b)
-{
-	uint8_t all = 0;
-
-	for (size_t i = 0; i < b->len; i++)
-		all |= b->data[i];
-	return all < 0x80;
-}
-
-/* One option serves all files of a table, and some of them may be in UTF-8. Up to the first byte
- * beyond ASCII, both encodings give the same text. */
-static BfStatus
-settle_encoding(BfiTextInput *in, BfError *err)
-{
-	if (!in->may_be_utf8 || is_ascii(in->raw))
-		return BF_OK;
-	in->may_be_utf8 = false;
-	return bfi_check_utf8(in, err);
-}
-
-/* Appends the raw bytes to the window. */
+/* Appends the raw bytes to the window, except for a character that is not complete yet. */
 static BfStatus
 convert(BfiTextInput *in, BfError *err)
 {
-	BfCursor c = bf_cursor(in->raw->data, in->raw->len, 0);
-	uint8_t *to;
-
-	BF_TRY(bf_buffer_reserve(in->window, 3 * in->raw->len + PADDING_BYTES, err));
-	BF_TRY(settle_encoding(in, err));
-	if (in->encoding == BFI_UTF8)
-		return bf_buffer_append(in->window, in->raw->data, in->raw->len, err);
-	to = in->window->data + in->window->len;
-	to = in->encoding == BFI_CODE_PAGE ? from_code_page(in, &c, to) : from_utf16(in, &c, to);
-	in->window->len = (size_t) (to - in->window->data);
-	in->raw->len = bf_cursor_left(&c);
-	if (in->raw->len > 0)
-		memmove(in->raw->data, c.pos, in->raw->len);
-	return BF_OK;
-}
-
-/* Without a byte order mark, UTF-16 shows in the zero half of an ASCII character. */
-static BfiTextEncoding
-encoding_of(const BfiTextInput *in)
-{
-	const uint8_t *p = in->pos;
-	size_t n = bfi_input_left(in);
-
-	if (n >= 3 && memcmp(p, "\xef\xbb\xbf", 3) == 0)
-		return BFI_UTF8;
-	if (n >= 2 && (bf_load16le(p) == 0xfeff || (p[0] != 0 && p[1] == 0)))
-		return BFI_UTF16LE;
-	if (n >= 2 && (bf_load16be(p) == 0xfeff || (p[0] == 0 && p[1] != 0)))
-		return BFI_UTF16BE;
-	return in->options->code_page != NULL ? BFI_CODE_PAGE : BFI_UTF8;
+	BF_TRY(bf_recode(in->recoder, in->raw, in->at_end, in->window, err));
+	return bf_buffer_reserve(in->window, PADDING_BYTES, err);
 }
 
 /* ---- the window ---- */
@@ -206,7 +114,7 @@ bfi_input_hide_last_lines(BfArena *a, BfiTextInput *in, BfError *err)
 BfStatus
 bfi_input_more(BfiTextInput *in, size_t bytes, BfError *err)
 {
-	BfBuffer *into = in->encoding == BFI_UTF8 ? in->window : in->raw;
+	BfBuffer *into = in->recoder == NULL ? in->window : in->raw;
 	size_t kept = bfi_input_left(in);
 	size_t n;
 
@@ -244,15 +152,17 @@ BfStatus
 bfi_input_open(BfArena *a, BfSource *source, const BfFlatOptions *options, BfiTextInput *in,
 			   BfError *err)
 {
+	const char *encoding;
+
 	*in = (BfiTextInput){.source = source, .options = options};
 	BF_TRY(bf_file_stream_open(a, source, &in->stream, err));
 	BF_TRY(bf_buffer_new(a, BFI_SCRATCH_BYTES_MAX, &in->window, err));
 	BF_TRY(bfi_input_more(in, BF_STREAM_HEAD_BYTES, err));
 	BF_TRY(refuse_others(in, err));
-	in->encoding = encoding_of(in);
-	in->may_be_utf8 = in->encoding == BFI_CODE_PAGE;
-	if (in->encoding != BFI_UTF8)
+	encoding = encoding_of(in);
+	if (encoding != NULL)
 	{
+		BF_TRY(bf_recoder_new(a, encoding, &in->recoder, err));
 		in->raw = in->window;
 		in->end_offset = 0;
 		BF_TRY(bf_buffer_new(a, BFI_SCRATCH_BYTES_MAX, &in->window, err));
@@ -261,7 +171,12 @@ bfi_input_open(BfArena *a, BfSource *source, const BfFlatOptions *options, BfiTe
 	}
 	if (bfi_input_left(in) >= 3 && memcmp(in->pos, "\xef\xbb\xbf", 3) == 0)
 		in->pos += 3;
-	return BF_OK;
+	if (bfi_input_left(in) < 2 || (in->pos[0] == 0) == (in->pos[1] == 0))
+		return BF_OK;
+	bf_error(err, BF_ERR_VALUE, "the file begins with a zero byte, as text in UTF-16 does");
+	err->hint = in->pos[0] == 0 ? "Set option \"encoding\" to 'UTF-16BE'."
+								: "Set option \"encoding\" to 'UTF-16LE'.";
+	return bf_error_object(err, bf_source_name(source));
 }
 
 BfStatus
@@ -283,7 +198,7 @@ bfi_input_open_range(BfArena *a, const BfiTextInput *whole, BfStoreRange range, 
 bool
 bfi_input_can_seek(const BfiTextInput *in)
 {
-	return in->encoding == BFI_UTF8 && !bf_file_stream_is_compressed(in->stream);
+	return in->recoder == NULL && !bf_file_stream_is_compressed(in->stream);
 }
 
 /* ---- errors ---- */
@@ -376,17 +291,19 @@ bfi_input_bad_text(const BfiTextInput *in, BfView text, BfError *err)
 		return NULL;
 	while (p < end && *p != 0 && bf_utf8_length(p, (size_t) (end - p)) > 0)
 		p += bf_utf8_length(p, (size_t) (end - p));
-	if (*p == 0 || in->encoding != BFI_UTF8)
+	if (*p == 0 || in->recoder != NULL)
 	{
 		bf_error(err, BF_ERR_CORRUPT, "the text has a zero byte, or bytes that are no character");
-		err->hint = "Set option \"invalid_text\" to 'replace' or 'null' to read it.";
+		err->hint =
+			"Check option \"encoding\", or set option \"invalid_text\" to 'replace' or 'null' "
+			"to read it.";
 		return p;
 	}
 	bf_error(err, BF_ERR_CORRUPT, "the text is not valid UTF-8");
 	err->hint =
-		in->options->code_page != NULL
-			? "The file begins in UTF-8, so option \"encoding\" does not apply. Convert the whole "
-			  "file to one encoding."
+		in->options->encoding != NULL
+			? "The file begins with the byte order mark of UTF-8, so option \"encoding\" does not "
+			  "apply. Convert the whole file to one encoding."
 			: "Set option \"encoding\" to the file's encoding, such as 'WIN1252' or 'SJIS'.";
 	return p;
 }

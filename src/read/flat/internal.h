@@ -7,6 +7,7 @@
 #include "base/map.h"
 #include "read/flat/flat.h"
 #include "read/value/internal.h"
+#include "io/recode.h"
 #include "io/stream.h"
 
 /* Maximum number of cells in a record, as in a spreadsheet. */
@@ -17,14 +18,6 @@
 #define BFI_NO_DELIMITER '\n'
 
 /* ---- reading a file's text as UTF-8 (input.c) ---- */
-
-typedef enum BfiTextEncoding
-{
-	BFI_UTF8,
-	BFI_UTF16LE,
-	BFI_UTF16BE,
-	BFI_CODE_PAGE
-} BfiTextEncoding;
 
 /*
  * A sliding buffer (window) over a file's text in UTF-8. Eight line feeds follow `end` as
@@ -39,17 +32,11 @@ typedef struct BfiTextInput
 	BfSource *source;
 	const BfFlatOptions *options;
 	BfFileStream *stream;
-	BfiTextEncoding encoding;
+	BfRecoder *recoder; /* NULL if the file is in UTF-8 */
 	BfBuffer *window;
-	BfBuffer *raw;	  /* bytes of another encoding that are not converted yet */
-	bool may_be_utf8; /* a code page is declared, but the text so far is ASCII */
-	bool doubts_utf8; /* a few characters have overruled the code page */
-	BfBuffer
-		/*
-		 * Text after `end`, held back because skip_last_lines may skip it; NULL if no lines are
-		 * skipped.
-		 */
-		*held;
+	BfBuffer *raw; /* bytes of another encoding that are not converted yet */
+	/* Text after `end` that skip_last_lines may skip; NULL if no lines are skipped. */
+	BfBuffer *held;
 } BfiTextInput;
 
 /* Finds line numbers for errors by reading the file a second time, forward only. Starts zeroed. */
@@ -139,12 +126,6 @@ typedef enum BfiCut
 	BFI_CUT_NEEDS_MORE,
 	BFI_CUT_NONE
 } BfiCut;
-
-/* ---- files in UTF-8 among those of a code page (utf8_check.c) ---- */
-
-/* Changes the input's encoding to UTF-8 if the file is in that. in->raw has the file's first byte
- * beyond ASCII. The file is read once more, unless those bytes rule UTF-8 out. */
-extern BfStatus bfi_check_utf8(BfiTextInput *in, BfError *err) BF_MUST_CHECK;
 
 /* ---- lists in option values (list.c) ---- */
 
@@ -372,11 +353,10 @@ extern bool bfi_line_has_word_above_values(const BfiSample *s, int32_t at);
 extern BfiReading bfi_line_reading_of_values(const BfiSample *s, int32_t at);
 /* Classifies a sampled record as header or data. */
 extern BfiReading bfi_line_reading(const BfiSample *s, int32_t at);
-/*
- * True if sampled record `at` is clearly a header, as names above numbers are. Having only text is
- * not enough.
- */
-extern bool bfi_line_is_sure_header(const BfiSample *s, int32_t at);
+/* True if a sampled record that reads as a header resembles the rows below it too. */
+extern bool bfi_line_is_like_rows(const BfiSample *s, int32_t at);
+/* True for 0,1,2 and so on, which is the header of columns without names in pandas. */
+extern bool bfi_line_counts_columns(const BfiRecord *r);
 
 /* ---- title lines above a header (titles.c) ---- */
 
@@ -437,14 +417,9 @@ struct BfiLayout
 	bool header_initials[128];
 	/* Number of title lines, including empty lines; 0 if no record is a title. */
 	int32_t n_title_lines;
-	bool is_usual;			/* the file's delimiter and header match the table's recorded layout */
-	int32_t n_titles;		/* number of titles that are not empty */
-	bool has_fitting_title; /* a title line could also be read as a row */
-	int64_t title_offset; /* offset of the first title that could be a row, or else of the first */
-	int64_t header_offset;
+	bool is_usual;	 /* the file's delimiter and header match the table's recorded layout */
 	int32_t n_cells; /* number of cells of each record; 0: the file is empty */
 	bool by_position;
-	bool doubts_header;
 	bool has_comma;		/* the file uses a decimal comma */
 	bool doubts_point;	/* the file may come from a locale where points group thousands */
 	const char **names; /* column name of each cell; "" for none */
@@ -498,7 +473,6 @@ typedef struct BfiFlatColumn
 	BfFlatSpelling given; /* by an option of the column or of the table */
 	BfFlatSpelling usual; /* as given, or else as inferred for the column or for the table */
 	uint32_t readings;	  /* of the first values, as far as they were needed */
-	bool follows;		  /* other columns have decided how those values are read */
 	bool has_plain_date;  /* one of those dates begins with its year */
 	bool doubts_point;	  /* 1.234 is ambiguous while `separator` is unknown */
 	/* `separator` comes from the table's recorded layout, not from the column's values. */
@@ -688,6 +662,9 @@ extern BfStatus bfi_csv_next(BfFlatFile *f, bool *found, BfError *err) BF_MUST_C
  * *n_rows.
  */
 extern BfStatus bfi_csv_fill(BfFlatFile *f, int32_t *n_rows, BfError *err) BF_MUST_CHECK;
+
+/* Refuses a CSV layout that is in doubt (layout_check.c). */
+extern BfStatus bfi_layout_check(const BfFlatFile *f, BfError *err) BF_MUST_CHECK;
 
 extern BfStatus bfi_json_open(BfFlatFile *f, BfError *err) BF_MUST_CHECK;
 /*

@@ -530,7 +530,6 @@ take_header(const Finder *f, const BfiRecord *r, BfiLayout *l, BfError *err)
 	const uint8_t *bad;
 
 	l->header.len = (uint32_t) (r->end - r->start);
-	l->header_offset = bfi_input_offset(f->in, r->start);
 	bad = f->options->checks_text
 			  ? bfi_input_bad_text(f->in, (BfView){r->start, l->header.len}, err)
 			  : NULL;
@@ -737,10 +736,10 @@ describe(const Finder *f, Choice *c, BfiSample *s, BfiLayout *l, BfError *err)
 		BF_TRY(keep_rows_above(f, c, s, err));
 		title = bfi_title_that_fits(s, f->table, c->first);
 	}
+	if (title >= 0)
+		return bfi_input_fail(f->in, s->records[title].start, title_or_row.text, title_or_row.hint,
+							  err);
 	first = &s->records[c->first];
-	l->n_titles = c->first;
-	l->has_fitting_title = title >= 0;
-	l->title_offset = bfi_input_offset(f->in, s->records[title >= 0 ? title : 0].start);
 	l->has_all_records = s->has_all;
 	l->dialect.padded = is_padded(first) && c->delimiter != ' ';
 	if (c->first > 0)
@@ -751,8 +750,9 @@ describe(const Finder *f, Choice *c, BfiSample *s, BfiLayout *l, BfError *err)
 	l->n_sample = s->n - c->first - c->has_header;
 	l->has_comma = has_decimal_comma(l, f->options->number_symbols);
 	l->doubts_point = c->delimiter == ';' || l->has_comma;
-	l->doubts_header = c->has_header && f->names.n == 0 && f->options->header == BF_HEADER_AUTO &&
-					   !bfi_line_is_sure_header(s, c->first);
+	if (f->names.n == 0 && f->options->header == BF_HEADER_AUTO &&
+		(c->has_header ? bfi_line_is_like_rows(s, c->first) : bfi_line_counts_columns(first)))
+		c->doubt = &header_or_data;
 	l->n_cells = c->n_cells > 0	 ? c->n_cells
 				 : c->has_header ? width_of_data(f, l, first)
 								 : first->n;

@@ -8,8 +8,6 @@
 
 #include <stdio.h>
 
-#define TITLES_HINT "set option \"skip_lines\" to the number of lines above the header."
-
 static const struct
 {
 	const char *reason; /* NULL: the record's error is the reason */
@@ -20,15 +18,8 @@ static const struct
 		{NULL, "bad records",
 		 "To see all bad records, set option \"bad_records\" to 'null', and read a text "
 		 "column \"value_error\"."},
-	[BF_LEFT_FITTING_TITLE] = {"the line is skipped as a title, although it fits the table",
-							   "titles that can be rows",
-							   "If it is a row, move the header to the top. If it is a "
-							   "title, " TITLES_HINT},
 	[BF_LEFT_EMPTY] = {"all fields of the line are empty", "empty rows",
-					   "Set option \"keep_empty_rows\" to true to read such lines as rows."},
-	[BF_LEFT_TITLE] = {"the line is skipped as a title", "titles",
-					   "If all files have the same titles, " TITLES_HINT},
-	[BF_LEFT_HEADER] = {"the line repeats the header", "repeated headers", NULL}};
+					   "Set option \"keep_empty_rows\" to true to read such lines as rows."}};
 
 /* Returns BF_LEFT_KINDS if no line was left out. */
 static BfLeftOutKind
@@ -125,6 +116,5 @@ bf_left_out_tell(const BfLeftOut *l, BfFileRef file, const BfFlatOptions *option
 								   (long long) l->n_lines[i]);
 	if (list != NULL && list[0] != '\0')
 		bf_notice_detail(out, "Lines of%s.", list + 1);
-	if (kinds[kind].hint != NULL)
-		bf_notice_hint(out, "%s", kinds[kind].hint);
+	bf_notice_hint(out, "%s", kinds[kind].hint);
 }

@@ -5,6 +5,8 @@
 
 #include "base/ascii.h"
 
+#define FEW_RECORDS 8
+
 bool
 bfi_cell_is_blank(const BfiCell *c)
 {
@@ -249,18 +251,73 @@ is_numbered_like_next(const BfiSample *s, int32_t at)
 	return false;
 }
 
+/* Does a cell of the record come again in its column, in a record that is no second header? */
+static bool
+is_repeated_below(const BfiSample *s, int32_t at)
+{
+	const BfiRecord *top = &s->records[at];
+
+	for (const BfiRecord *r = top + 1; r < s->records + s->n; r++)
+	{
+		int32_t n_filled = 0, n_equal = 0;
+
+		for (int32_t i = 0; i < top->n && r->n == top->n; i++)
+		{
+			const BfView own = bfi_cell_trimmed(&top->cells[i]);
+			const BfView below = bfi_cell_trimmed(&r->cells[i]);
+
+			n_filled += own.len > 0;
+			n_equal +=
+				own.len > 0 && own.len == below.len && memcmp(own.ptr, below.ptr, own.len) == 0;
+		}
+		if (n_equal > 0 && n_equal < n_filled - (top->n > 2))
+			return true;
+	}
+	return false;
+}
+
+/* One code above few numbers can be a value, whereas V1,V2 and Q1 above many are names. */
 bool
-bfi_line_is_sure_header(const BfiSample *s, int32_t at)
+bfi_line_is_like_rows(const BfiSample *s, int32_t at)
 {
 	const BfiRecord *r = &s->records[at];
+	int32_t n_codes = 0, n_nulls = 0;
 
 	if (is_numbered_like_next(s, at))
-		return false;
+		return true;
 	if (bfi_line_has_values(s, at) && bfi_line_reading_of_values(s, at) != BFI_READS_AS_EITHER)
-		return bfi_line_reading_of_values(s, at) == BFI_READS_AS_HEADER;
+		return bfi_line_reading_of_values(s, at) == BFI_READS_AS_DATA;
 	for (int32_t i = 0; i < r->n; i++)
-		if (may_be_name(s, &r->cells[i]) && !bfi_is_figure(bfi_cell_trimmed(&r->cells[i])) &&
-			!may_be_code(bfi_cell_trimmed(&r->cells[i])) && has_figures_below(s, at, i))
-			return true;
-	return false;
+	{
+		const BfView text = bfi_cell_trimmed(&r->cells[i]);
+
+		if (text.len == 0 || !has_figures_below(s, at, i))
+			continue;
+		if (!may_be_name(s, &r->cells[i]))
+			n_nulls++;
+		else if (bfi_is_figure(text) || may_be_code(text))
+			n_codes++;
+		else
+			return false;
+	}
+	if (n_codes > 0)
+		return n_codes == 1 && r->n > 1 && s->n - at <= FEW_RECORDS;
+	return n_nulls > 0 || is_repeated_below(s, at);
+}
+
+bool
+bfi_line_counts_columns(const BfiRecord *r)
+{
+	const int32_t first = r->n > 0 && bfi_cell_is_blank(r->cells);
+
+	for (int32_t i = first; i < r->n; i++)
+	{
+		const BfView text = bfi_cell_trimmed(&r->cells[i]);
+		int64_t number;
+
+		if (text.len == 0 || bf_ascii_number(text.ptr, text.len, INT32_MAX, &number) != text.len ||
+			number != i - first)
+			return false;
+	}
+	return r->n > 2 || (first == 1 && r->n > 1);
 }

@@ -260,18 +260,6 @@ want_other_columns(BfFlatFile *f, BfError *err)
 	return BF_OK;
 }
 
-/* CREATE has told of the usual number of titles. */
-static void
-count_titles(const BfFlatFile *f)
-{
-	const BfiLayout *l = &f->layout;
-
-	if (l->has_fitting_title ||
-		(l->n_titles > 0 && l->n_title_lines != f->table.options->usual.n_title_lines))
-		bfi_leave_out(f, l->has_fitting_title ? BF_LEFT_FITTING_TITLE : BF_LEFT_TITLE,
-					  l->title_offset, l->n_titles, NULL);
-}
-
 BfStatus
 bf_flat_reader(BfFlatFile *f, const BfProjection *projection, const int32_t *columns,
 			   BfFlatPiece piece, BfReader **out, BfError *err)
@@ -294,8 +282,6 @@ bf_flat_reader(BfFlatFile *f, const BfProjection *projection, const int32_t *col
 		BF_TRY(make_vector(f, &projection->schema->fields[field], columns[field], &r->batch.cols[i],
 						   err));
 	}
-	if (piece.piece == 0)
-		count_titles(f);
 	*out = &r->base;
 	return f->table.options->bad_records != BF_BAD_ERROR ? want_other_columns(f, err) : BF_OK;
 }

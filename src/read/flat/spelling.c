@@ -224,19 +224,15 @@ uint32_t
 bfi_readings_of(BfView text, bool is_date)
 {
 	BfDateOrder order;
-	uint32_t punctuation;
-	uint8_t c;
 
 	if (!is_date)
 		return readings_of_number(text);
 	if (!bfi_date_needs_order(text))
 		return 0;
 	order = bfi_date_order(text);
-	c = text.ptr[1 + bf_ascii_digit(text.ptr[1])];
-	punctuation = c == '/' ? BF_READS_SLASHES : c == '.' ? BF_READS_POINTS : BF_READS_HYPHENS;
 	if (order != BF_DATES_UNORDERED)
-		return punctuation | (order == BF_DATES_DMY ? BF_READS_DAY_FIRST : BF_READS_MONTH_FIRST);
-	return bfi_date_is_ambiguous(text) ? punctuation | BF_READS_EITHER_FIRST : 0;
+		return order == BF_DATES_DMY ? BF_READS_DAY_FIRST : BF_READS_MONTH_FIRST;
+	return bfi_date_is_ambiguous(text) ? BF_READS_EITHER_FIRST : 0;
 }
 
 bool

@@ -3,7 +3,7 @@
  *
  * A line that fits the table is a row if it begins the file, and if its values show that. Otherwise
  * the file is refused, because "Account,123" can be either. Only a line that is written as reports
- * write their titles is skipped, and the user is told if it fits too.
+ * write their titles is skipped, and only if it could not be read as a row.
  */
 #include "read/flat/internal.h"
 

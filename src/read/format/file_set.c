@@ -4,6 +4,7 @@
 #include "read/format/file_set.h"
 
 #include "base/ascii.h"
+#include "base/names.h"
 
 #define COMPRESSED_ROW_BYTES 24
 #define TEXT_ROW_BYTES 100
@@ -70,6 +71,19 @@ is_about_files(const char *path)
 		if (n == strlen(*known) && strncmp(name, *known, n) == 0)
 			return true;
 	return n == strlen("readme") && bf_ascii_same_bytes(name, "readme", n);
+}
+
+bool
+bf_file_has_no_rows(BfFileRef file)
+{
+	static const char *const extensions[] = {".md",	 ".rst",  ".pdf",	 ".yml", ".yaml", ".crc",
+											 ".md5", ".sha1", ".sha256", ".sig", NULL};
+	const size_t n = strlen(file.uri);
+	const size_t dir = (size_t) (bf_path_name(file.uri) - file.uri);
+
+	return file.size == 0 || is_about_files(file.uri) ||
+		   length_without(file.uri, n, extensions) < n ||
+		   length_without(file.uri, dir, (const char *const[]){"/metadata/", NULL}) < dir;
 }
 
 static bool

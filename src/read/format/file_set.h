@@ -35,6 +35,8 @@ extern size_t bf_file_stem_length(const BfFileFormat *format, const char *name);
 extern BfStatus
 bf_file_belongs_to_set(const BfHost *host, const BfFileFormat *format, const char *location,
 					   BfFileRef file, bool *out, BfError *err) BF_MUST_CHECK;
+/* True for a file that is empty or describes other files, such as a README or a checksum. */
+extern bool bf_file_has_no_rows(BfFileRef file);
 /* Estimates the number of rows of an unopened file from its size. */
 extern int64_t bf_file_guess_rows(const BfFileFormat *format, const char *path, int64_t bytes);
 

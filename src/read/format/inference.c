@@ -23,7 +23,7 @@ add_line(BfNotices *n, const char **lines, const char *line)
 static BfStatus
 check_notices(const BfInference *out, BfError *err)
 {
-	if (out->notices.has_failed || out->warnings.has_failed)
+	if (out->notices.has_failed)
 		BF_FAIL(err, BF_ERR_NOMEM, "out of memory");
 	return BF_OK;
 }
@@ -190,7 +190,7 @@ static BfStatus
 infer_table(BfArena *a, const BfFileSet *set, BfTypeReads reads, const char *table,
 			BfInference *out, BfError *err)
 {
-	BfLayoutChoice choice = {.arena = a, .options = set->declared.options, .infers_columns = true};
+	BfLayoutChoice choice = {.arena = a, .options = set->declared.options};
 	BfUnionResult all;
 	BfSchemaUnion *u;
 
@@ -221,7 +221,6 @@ typedef struct Survey
 	BfLayoutChoice choice;
 	int32_t n_files;
 	bool *has_column; /* in a JSON object, or in a path */
-	bool *has_year;
 	bool has_objects;
 } Survey;
 
@@ -240,7 +239,6 @@ survey_file(BfArena *scratch, Survey *s, int32_t file, BfError *err)
 		s->has_objects |= own.has_column[i];
 		s->has_column[i] |=
 			own.has_column[i] || bf_hive_find(keys, table->columns[i].field.name) != NULL;
-		s->has_year[i] |= own.has_year[i];
 		s->choice.spellings.columns[i].readings |=
 			open_readings(own.readings[i], table->options, table->columns[i].given);
 	}
@@ -248,7 +246,7 @@ survey_file(BfArena *scratch, Survey *s, int32_t file, BfError *err)
 }
 
 static void
-warn_of_members(const Survey *s, BfNotices *out)
+tell_of_members(const Survey *s, BfNotices *out)
 {
 	const BfFlatTable *table = &s->set->declared;
 
@@ -261,12 +259,6 @@ warn_of_members(const Survey *s, BfNotices *out)
 			bf_notice(out, "none of the first objects has a member for column \"%s\"", name);
 			bf_notice_hint(out, "Check the column's name, or set its option \"member\".");
 		}
-		if (s->has_year[i])
-		{
-			bf_notice(out, "column \"%s\" has a number that looks like a year", name);
-			bf_notice_detail(out, "In a column of type date, a number counts days since 1970.");
-			bf_notice_hint(out, "If it is a year, declare the column as integer.");
-		}
 	}
 }
 
@@ -274,11 +266,10 @@ static BfStatus
 infer_layout(BfArena *a, BfFileSet *set, const char *table, BfInference *out, BfError *err)
 {
 	const int32_t n = BF_MIN(set->n_files, SURVEYED_FILES_MAX);
-	Survey s = {set, {.arena = a, .options = set->declared.options}, 0, NULL, NULL, false};
+	Survey s = {set, {.arena = a, .options = set->declared.options}, 0, NULL, false};
 
 	BF_NEW(a, s.has_column, set->declared.n_columns, err);
 	BF_TRY(bf_spellings_of_declared(a, &set->declared, &s.choice.spellings, err));
-	BF_NEW(a, s.has_year, set->declared.n_columns, err);
 	for (int32_t i = 0; i < n; i++)
 	{
 		BfArena *scratch = bf_arena_new(set->host, "head of a file", SCRATCH_BYTES_MAX);
@@ -291,9 +282,9 @@ infer_layout(BfArena *a, BfFileSet *set, const char *table, BfInference *out, Bf
 		bf_arena_free(scratch);
 		BF_TRY(status);
 	}
-	*out = (BfInference){.spellings = s.choice.spellings, .notices.arena = a, .warnings.arena = a};
+	*out = (BfInference){.spellings = s.choice.spellings, .notices.arena = a};
 	BF_TRY(bf_layout_choice_finish(&s.choice, table, &out->options, &out->notices, err));
-	warn_of_members(&s, &out->warnings);
+	tell_of_members(&s, &out->notices);
 	return check_notices(out, err);
 }
 

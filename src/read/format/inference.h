@@ -20,7 +20,6 @@ typedef struct BfInference
 	BfChosenOptions options;
 	BfSpellings spellings; /* of the first fields of `schema`, or of the declared columns */
 	BfNotices notices;
-	BfNotices warnings;
 } BfInference;
 
 /* Infers a new table's columns and options from its files. If set->declared has columns, only some

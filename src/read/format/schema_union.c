@@ -292,7 +292,8 @@ bf_schema_union_add(BfSchemaUnion *u, BfArena *scratch, BfFileSchema *own, BfErr
 	is_empty = set->format->is_text && own->schema.n_fields == 0;
 	u->links[file] = is_empty ? -1 : file;
 	u->n_files += !is_empty;
-	if (!is_empty && own->lacks_header)
+	if (!is_empty && own->delimiter != 0 && !own->has_header &&
+		set->declared.options->header == BF_HEADER_AUTO)
 		BF_TRY(keep_nameless(u, own, file, err));
 	else if (!is_empty)
 		BF_TRY(add_columns(u, own, file, err));

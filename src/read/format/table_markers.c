@@ -8,8 +8,12 @@
 static const struct
 {
 	const char *log;
-	const char *format; /* NULL: a stream */
-} markers[] = {{"_spark_metadata", NULL}, {"_delta_log", "Delta Lake"}, {".hoodie", "Hudi"}};
+	const char *format;
+} markers[] = {{"_delta_log", "Delta Lake"},
+			   {"_spark_metadata", "Spark streaming"},
+			   {".hoodie", "Hudi"},
+			   {".hoodie_partition_metadata", "Hudi"},
+			   {".hoodie_partition_metadata.parquet", "Hudi"}};
 
 typedef struct Search
 {
@@ -28,13 +32,10 @@ search_directory(const Search *s, const char *dir, BfError *err)
 
 		BF_TRY_PTR(s->scratch, path, bf_arena_printf(s->scratch, "%s/%s", dir, markers[i].log),
 				   err);
-		if (!s->probe->is_directory(s->probe->arg, path))
+		if (!s->probe->exists(s->probe->arg, path))
 			continue;
 		BF_TRY_PTR(s->arena, path, bf_arena_strdup(s->arena, dir), err);
-		if (markers[i].format == NULL)
-			BF_TRY(bf_names_add(s->arena, &s->out->streams, path, err));
-		else
-			*s->out = (BfTableMarkers){markers[i].format, path, markers[i].log, s->out->streams};
+		*s->out = (BfTableMarkers){markers[i].format, path, markers[i].log};
 	}
 	return BF_OK;
 }

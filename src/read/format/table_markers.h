@@ -12,7 +12,7 @@
 /* Callbacks through which the search for table formats examines paths. Neither fails. */
 typedef struct BfMarkerProbe
 {
-	bool (*is_directory)(void *arg, const char *path);
+	bool (*exists)(void *arg, const char *path);
 	/* Resolves a local symbolic link completely. Returns false if the path is not such a link. */
 	bool (*follow_link)(const char *path, char target[BF_LINK_TARGET_BYTES]);
 	void *arg;
@@ -26,14 +26,12 @@ typedef struct BfTableMarkers
 	 */
 	const char *format;
 	const char *dir;
-	const char *log; /* the name of the directory that marks the table; NULL for Iceberg */
-	/* The output directories of Spark streams that were found before the first table. */
-	BfNames streams;
+	const char *log; /* the name that marks the table; NULL for Iceberg */
 } BfTableMarkers;
 
-/* Looks for a Delta Lake, Hudi or Iceberg table in the directories above the sorted paths, and
- * above the targets of links among them. An Iceberg table is recognized only if the paths include
- * its metadata files. */
+/* Looks for a Delta Lake, Hudi or Iceberg table, or the output of a Spark stream, in the
+ * directories above the sorted paths, and above the targets of links among them. An Iceberg table
+ * is recognized only if the paths include its metadata files. */
 extern BfStatus bf_find_table_markers(BfArena *a, const BfMarkerProbe *probe, BfNames paths,
 									  BfTableMarkers *out, BfError *err) BF_MUST_CHECK;
 

@@ -28,6 +28,7 @@
 #include "pg/server/cache.h"
 #include "pg/server/changed.h"
 #include "pg/server/dump_script.h"
+#include "io/recode.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
@@ -83,32 +84,37 @@ check_path_end(const BfOption *d, const char *value)
 						errhint("Remove it. If it is part of the name, write a slash after it.")));
 }
 
-/* Does each character have one or two bytes, and lie in the first plane of Unicode? */
-static bool
-is_code_page(int encoding)
+/* Returns iconv's name for an encoding that may have one of PostgreSQL's names, or NULL for UTF-8.
+ * PostgreSQL's SJIS, BIG5 and UHC are those of Windows, and Windows writes UTF-16LE. */
+static const char *
+iconv_name(const char *given)
 {
-	return encoding == PG_SJIS || encoding == PG_GBK || encoding == PG_BIG5 || encoding == PG_UHC ||
-		   encoding == PG_EUC_CN || encoding == PG_EUC_KR ||
-		   (encoding > PG_SQL_ASCII && pg_encoding_max_length(encoding) == 1);
+	const int known = pg_char_to_encoding(given);
+	char *name = pstrdup(known >= 0 ? pg_encoding_to_char(known) : given);
+
+	for (char *c = name; *c != '\0'; c++)
+		*c = *c == '_' ? '-' : (char) pg_ascii_toupper((unsigned char) *c);
+	if (known == PG_UTF8)
+		return NULL;
+	if (known == PG_SJIS || known == PG_BIG5 || known == PG_UHC)
+		return known == PG_SJIS ? "CP932" : known == PG_BIG5 ? "CP950" : "CP949";
+	if (known >= 0 && strncmp(name, "WIN", 3) == 0)
+		return psprintf("CP%s", name + 3);
+	if (strncmp(name, "UTF16", 5) == 0 || strncmp(name, "UTF32", 5) == 0)
+		name = psprintf("UTF-%s", name + 3);
+	return strcmp(name, "UTF-16") == 0 || strcmp(name, "UTF-32") == 0 ? psprintf("%sLE", name) : name;
 }
 
-/* A file shows by itself that it is in UTF-16. PostgreSQL knows CP1252 as WINDOWS1252. */
 static void
-take_encoding(const BfOption *d, const char *value, void *at)
+check_encoding(const BfOption *d, const char *value)
 {
-	const bool is_utf16 =
-		pg_strncasecmp(value, "UTF16", 5) == 0 || pg_strncasecmp(value, "UTF-16", 6) == 0;
-	const char *name =
-		pg_strncasecmp(value, "CP", 2) == 0 ? psprintf("WINDOWS%s", value + 2) : value;
-	const int encoding = is_utf16 ? PG_UTF8 : pg_char_to_encoding(name);
+	const char *name = iconv_name(value);
 
-	if (encoding != PG_UTF8 && !is_code_page(encoding))
-		ereport(ERROR,
-				(errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
-				 errmsg("option \"%s\" cannot be \"%s\"", d->name, value),
-				 errhint("It can be UTF8, UTF16, a single-byte encoding such as WIN1252, or SJIS, "
-						 "GBK, BIG5, UHC, EUC_CN or EUC_KR. Convert other files to UTF-8.")));
-	*(int *) at = encoding;
+	if (name != NULL && !bf_recode_knows(name))
+		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
+						errmsg("option \"%s\" cannot be \"%s\"", d->name, value),
+						errhint("It can be WIN1252, SJIS, UTF-16LE, or another name that the server's "
+								"\"iconv -l\" lists.")));
 }
 
 static void
@@ -207,7 +213,7 @@ take(const BfOption *d, const char *value, void *out)
 	else if (d->type->rest == BF_REST_UTF8)
 		*(const char **) at = bifang_to_utf8(value);
 	else if (d->type->rest == BF_REST_ENCODING)
-		take_encoding(d, value, at);
+		*(const char **) at = iconv_name(value);
 	else if (d->type->rest == BF_REST_FORMAT)
 		((BifangOptions *) out)->format = format_named(d, value);
 }
@@ -222,6 +228,8 @@ check(const BfOption *d, const char *value)
 		bifang_check_refusal(d->type->check(d, value, r), r);
 	else if (d->type->rest == BF_REST_LOCATION)
 		check_path_end(d, value);
+	else if (d->type->rest == BF_REST_ENCODING)
+		check_encoding(d, value);
 	else if (d->type->rest == BF_REST_INT8)
 		DirectFunctionCall1(int8in, CStringGetDatum(value));
 	else if (d->type->rest == BF_REST_TIME)

@@ -330,8 +330,12 @@ bifang_scan_next_batch(BifangScan *s, Snapshot snapshot)
 		s->read_ahead = bifang_read_ahead_new(s);
 	}
 	s->slice.row = s->slice.n = s->cut.at = 0;
-	return s->read_ahead != NULL ? bifang_read_ahead_next_batch(s->read_ahead)
-								 : next_batch_alone(s);
+	if (s->read_ahead != NULL ? bifang_read_ahead_next_batch(s->read_ahead) : next_batch_alone(s))
+		return true;
+	/* A cursor may never be closed. */
+	if (s->turn.shared == NULL)
+		bifang_scan_tell_left_out(s);
+	return false;
 }
 
 bool

@@ -87,7 +87,7 @@ bifang_location_entries(BifangListing *listing, const BfFileFormat *type, const 
 											: list_make1(pstrdup(location));
 
 	if (paths == NIL && kind == BF_PATH_DIR)
-		bifang_report_other_files(type, location, NIL, true);
+		bifang_report_no_files(type, location);
 	if (paths == NIL)
 		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_FILE),
 						errmsg("no file matches location \"%s\"", bifang_shown(location))));
@@ -105,51 +105,47 @@ bifang_expand_tree(BifangListing *listing, const BfFileFormat *type, const char 
 									elevel);
 
 	if (paths == NIL)
-		bifang_report_other_files(type, location, NIL, true);
+		bifang_report_no_files(type, location);
 	return paths;
 }
 
 void
-bifang_report_other_files(const BfFileFormat *type, const char *location, List *skipped,
-						  bool nothing_else)
+bifang_report_no_files(const BfFileFormat *type, const char *location)
 {
-	int n = list_length(skipped);
-
-	if (nothing_else)
-		ereport(ERROR,
-				(errcode(ERRCODE_UNDEFINED_FILE),
-				 errmsg("location \"%s\" has no %s files", bifang_shown(location), type->name),
-				 n > 0 ? errdetail("File \"%s\" is not a %s file.", bifang_shown(linitial(skipped)),
-								   type->name)
-					   : 0));
-	if (n > 0)
-		ereport(WARNING, (errmsg_plural("skipped %d file that is not a %s file",
-										"skipped %d files that are not %s files", n, n, type->name),
-						  errdetail("The first is \"%s\".", bifang_shown(linitial(skipped))),
-						  errhint("A pattern that ends in \"**/*%s\" selects files by name.",
-								  type->extensions[0])));
+	ereport(ERROR, (errcode(ERRCODE_UNDEFINED_FILE),
+					errmsg("location \"%s\" has no %s files", bifang_shown(location), type->name)));
 }
 
 bool
-bifang_file_counts(const BfFileFormat *type, const char *location, BfFileRef file)
+bifang_file_counts(const BfFileFormat *type, const char *location, BfFileRef file, int elevel)
 {
 	CHECK_FOR_INTERRUPTS();
-	return BIFANG_RESULT(bool, bf_file_belongs_to_set, bifang_host(), type, location, file);
+	if (BIFANG_RESULT(bool, bf_file_belongs_to_set, bifang_host(), type, location, file))
+		return true;
+	if (file.size < 0 && !bf_is_uri(file.uri))
+		file.size = bifang_listing_stat(NULL, file.uri).size;
+	if (!bf_file_has_no_rows(file))
+		ereport(elevel,
+				(errcode(ERRCODE_WRONG_OBJECT_TYPE),
+				 errmsg("file \"%s\" is not a %s file", bifang_shown(file.uri), type->name),
+				 errdetail("It is in location \"%s\", and may have rows.", bifang_shown(location)),
+				 errhint("To leave it out, set option \"location\" to a pattern that ends in "
+						 "\"**/*%s\".%s",
+						 type->extensions[0],
+						 type->is_text ? " A pattern reads the files of any extension that it names."
+									   : "")));
+	return false;
 }
 
 List *
 bifang_files_among(BifangListing *listing, const BfFileFormat *type, const char *location,
-				   List *paths)
+				   List *paths, int elevel)
 {
 	List *files = NIL;
-	List *skipped = NIL;
 
 	bifang_foreach (char, path, paths)
-		if (bifang_file_counts(type, location, bifang_listing_file(listing, path)))
+		if (bifang_file_counts(type, location, bifang_listing_file(listing, path), elevel))
 			files = lappend(files, path);
-		else
-			skipped = lappend(skipped, path);
-	bifang_report_other_files(type, location, skipped, false);
 	return files;
 }
 
@@ -157,9 +153,10 @@ List *
 bifang_require_files(BifangListing *listing, const BfFileFormat *type, const char *location,
 					 List *paths)
 {
-	List *files = bifang_files_among(listing, type, location, paths);
+	List *files = bifang_files_among(listing, type, location, paths, ERROR);
 
-	bifang_report_other_files(type, location, NIL, files == NIL);
+	if (files == NIL)
+		bifang_report_no_files(type, location);
 	return files;
 }
 

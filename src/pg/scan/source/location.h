@@ -40,15 +40,14 @@ bifang_pinned_files(BfStore *store, const char *location, const char *what, Snap
 /* Pins the paths, and returns them as that function does. */
 extern List *bifang_pin_files(BifangListing *listing, const char *location, const char *what,
 							  Snapshot snap, List *paths);
-/* As bf_file_belongs_to_set, raising its errors. */
-extern bool bifang_file_counts(const BfFileFormat *type, const char *location, BfFileRef file);
-/* Warns of the skipped files, if there are any; raises if the location has nothing else. */
-extern void bifang_report_other_files(const BfFileFormat *type, const char *location, List *skipped,
-									  bool nothing_else);
-/* The paths that count as files of the type, with a warning about the others. */
+/* As bf_file_belongs_to_set. Reports at `elevel` a file that does not count, but may have rows. */
+extern bool
+bifang_file_counts(const BfFileFormat *type, const char *location, BfFileRef file, int elevel);
+extern void bifang_report_no_files(const BfFileFormat *type, const char *location);
+/* The paths that count as files of the type. */
 extern List *bifang_files_among(BifangListing *listing, const BfFileFormat *type,
-								const char *location, List *paths);
-/* The same, but raises if there is none. */
+								const char *location, List *paths, int elevel);
+/* The same, but raises if there is none, or if another file may have rows. */
 extern List *bifang_require_files(BifangListing *listing, const BfFileFormat *type,
 								  const char *location, List *paths);
 

@@ -8,11 +8,67 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 
+/* In a store, only what has been listed counts. */
 static bool
-is_directory(void *listing, const char *path)
+exists(void *listing, const char *path)
 {
-	return bifang_listing_knows_directory(listing, path);
+	return bifang_listing_knows_directory(listing, path) ||
+		   (bf_is_uri(path) && bifang_listing_file(listing, path).size >= 0);
+}
+
+/* A role need not be allowed to list a directory above its location. */
+static List *
+names_above(BifangListing *listing, const char *dir)
+{
+	BfError err = {0};
+	List *names;
+
+	if (bifang_listing_read(listing, dir, false, &names, &err) == BF_OK)
+		return names;
+	if (bf_is_uri(dir) && err.code != BF_ERR_AUTH)
+		bifang_report(&err);
+	return NIL;
+}
+
+/* Returns the directory above the name in which `at` stands, or NULL for a root or a pattern. */
+static char *
+directory_before(const char *location, const char *at)
+{
+	char *dir;
+
+	while (at != NULL && at > location && *at != '/')
+		at--;
+	dir = at != NULL ? pnstrdup(location, at - location) : NULL;
+	if (dir == NULL || strpbrk(dir, "*?[") != NULL)
+		return NULL;
+	return strchr(bf_is_uri(dir) ? strstr(dir, "://") + strlen("://") : dir, '/') != NULL ? dir
+																						  : NULL;
+}
+
+/* A location such as t/y=1 or t/data lies below the directory that has a table's markers. Lists
+ * that directory in a store, and returns the paths with the metadata of an Iceberg table there. */
+static List *
+with_markers_above(BifangListing *listing, const char *location, List *paths)
+{
+	const char *slashed = psprintf("%s/", location);
+	const char *above_keys = directory_before(slashed, strchr(slashed, '='));
+
+	if (above_keys != NULL && bf_is_uri(location))
+		(void) names_above(listing, above_keys);
+	if (list_length(paths) == 1 && strcmp(linitial(paths), location) == 0)
+		return paths;
+	for (const char *at = slashed; (at = strstr(at, "/data/")) != NULL; at++)
+	{
+		const char *table = directory_before(slashed, at);
+
+		bifang_foreach (const char, name,
+						table != NULL ? names_above(listing, psprintf("%s/metadata", table)) : NIL)
+			if (strstr(name, ".metadata.json") != NULL)
+				return lcons(psprintf("%s/metadata/%s", table, name), list_copy(paths));
+	}
+	return paths;
 }
 
 static void
@@ -23,8 +79,8 @@ report_table(const BifangOptions *o, const BfTableMarkers *table, int elevel)
 			 errmsg("cannot read %s table \"%s\" as plain %s files", table->format,
 					bifang_shown(table->dir), o->format->file_format->name),
 			 table->log != NULL
-				 ? errdetail("Directory \"%s\" records which files belong to the table. The "
-							 "other files hold deleted and outdated rows.",
+				 ? errdetail("It has \"%s\", so only some of its files count. The others hold "
+							 "deleted, outdated or repeated rows.",
 							 table->log)
 				 : 0,
 			 errhint("%sSet option \"raw_files\" to true to read all of its data files anyway.",
@@ -34,21 +90,15 @@ report_table(const BifangOptions *o, const BfTableMarkers *table, int elevel)
 bool
 bifang_files_check_plain(BifangListing *listing, const BifangOptions *o, List *paths, int elevel)
 {
-	const BfMarkerProbe probe = {is_directory, bifang_link_target, listing};
+	const BfMarkerProbe probe = {exists, bifang_link_target, listing};
 	BfTableMarkers found;
 	BfArena *a;
 
 	if (o->raw_files)
 		return true;
+	paths = with_markers_above(listing, o->location, paths);
 	a = bifang_arena(CurrentMemoryContext, "table markers", BIFANG_ARENA_MAX_METADATA);
 	BIFANG_CALL(bf_find_table_markers, a, &probe, bifang_names_of_list(paths), &found);
-	/* The files of a stream are right unless a task has failed or is running, so they are read. */
-	for (int32 i = 0; i < found.streams.n; i++)
-		ereport(WARNING, (errmsg("the output of a Spark stream in \"%s\" may have duplicate rows",
-								 bifang_shown(found.streams.all[i])),
-						  errdetail("Directory \"_spark_metadata\" records which files are "
-									"committed, but all files are read."),
-						  errhint("Set option \"raw_files\" to true if that is meant.")));
 	if (found.format != NULL)
 		report_table(o, &found, elevel);
 	bifang_arena_free(a);

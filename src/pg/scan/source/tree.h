@@ -13,7 +13,7 @@
  * plain. */
 extern List *bifang_files_of(BifangListing *listing, const BifangOptions *o);
 /* Reports at `elevel` and returns false if one of the sorted files belongs to a Delta Lake, Hudi or
- * Iceberg table, unless the option raw_files is set. */
+ * Iceberg table or to a Spark stream, unless the option raw_files is set. */
 extern bool
 bifang_files_check_plain(BifangListing *listing, const BifangOptions *o, List *paths, int elevel);
 

@@ -7,30 +7,17 @@
 
 #define TEXT_BYTES_MAX ((size_t) 1 << 20)
 
-static void
-note_first(const char **first, bool has_doubt, const char *file)
-{
-	if (has_doubt && *first == NULL)
-		*first = file;
-}
-
 BfStatus
 bf_layout_choice_add(BfLayoutChoice *c, const char *file, const BfFileSchema *own, BfError *err)
 {
 	BfFileSchema *all = &c->all;
 
 	if (own->array_name != NULL && c->single_object == NULL)
-		BF_TRY_PTR(c->arena, all->array_name, bf_arena_strdup(c->arena, own->array_name), err);
-	note_first(&c->single_quotes, own->has_single_quotes, file);
-	if (c->infers_columns)
 	{
-		note_first(&c->single_object, own->array_name != NULL, file);
-		note_first(&c->partial, own->is_partial && c->options->json, file);
-		note_first(&c->without_header, own->lacks_header, file);
-		note_first(&c->doubted_header, own->doubts_header, file);
-		note_first(&c->blank_delimiter, own->has_blank_delimiter, file);
-		note_first(&c->second_header, own->has_second_header, file);
+		BF_TRY_PTR(c->arena, all->array_name, bf_arena_strdup(c->arena, own->array_name), err);
+		c->single_object = file;
 	}
+	c->has_other_objects |= own->array_name == NULL && own->schema.n_fields > 0;
 	if (own->delimiter == 0)
 		return BF_OK;
 	if (all->delimiter == 0)
@@ -119,45 +106,20 @@ put_differences(const BfLayoutChoice *c, BfBuffer *b, BfError *err)
 	return BF_OK;
 }
 
-/* Each line of the detail and of the hint begins with a line end. */
 static BfStatus
-put_doubts(const BfLayoutChoice *c, BfBuffer *detail, BfBuffer *hint, BfError *err)
+refuse_single_object(const BfLayoutChoice *c, BfError *err)
 {
-	const struct
-	{
-		const char *file;
-		const char *doubt;
-		const char *hint;
-	} all[] = {
-		{c->without_header, "the first line is read as data",
-		 "If it is a header, create the table with option \"header\" set to true."},
-		{c->doubted_header, "the first line is read as the header",
-		 "If it is data, create the table with option \"header\" set to false."},
-		{c->second_header, "the first row may hold units or more names, but is read as data",
-		 "If it belongs to the header, create the table with option \"header\" set to 2."},
-		{c->blank_delimiter, "each line is read as one field",
-		 "If single blanks separate the fields, create the table with option \"delimiter\" "
-		 "set to ' '."},
-		{c->single_quotes, "the values of a column keep their single quotes",
-		 "If those are no part of the values, create the table with option \"quote\" set to ''''."},
-		{c->partial, "only the first objects were read, so a member that they lack has no column",
-		 "ALTER FOREIGN TABLE can add a column for it."}};
+	const char *hint;
 
-	for (size_t i = 0; i < sizeof all / sizeof *all; i++)
-		if (all[i].file != NULL)
-		{
-			BF_TRY(bf_buffer_printf(detail, err, "\nIn \"%s\", %s.", all[i].file, all[i].doubt));
-			BF_TRY(bf_buffer_printf(hint, err, "\n%s", all[i].hint));
-		}
-	if (c->single_object == NULL)
-		return BF_OK;
-	BF_TRY(bf_buffer_printf(detail, err,
-							"\nIn \"%s\", an object with an array of objects is one row.",
-							c->single_object));
-	return bf_buffer_printf(hint, err,
-							"\nFor a row of each element, create the table with option "
-							"\"array_path\" set to '%s'.",
-							c->all.array_name);
+	BF_TRY_PTR(c->arena, hint,
+			   bf_arena_printf(c->arena,
+							   "Set option \"array_path\" to '%s' for a row of each element, or to "
+							   "'$' for a row of the whole object.",
+							   c->all.array_name),
+			   err);
+	bf_error(err, BF_ERR_VALUE, "the object can be one row, or have the rows in an array");
+	err->hint = hint;
+	return bf_error_object(err, c->single_object);
 }
 
 static BfStatus
@@ -175,7 +137,6 @@ tell(const BfLayoutChoice *c, const char *table, const BfChosenOptions *out, BfN
 	/* Files from several sources say nothing about each other's spelling. */
 	if (!c->has_delimiters && !c->has_headers)
 		BF_TRY(bf_spellings_choose(c->spellings, c->all.delimiter, t, err));
-	BF_TRY(put_doubts(c, t.detail, t.hint, err));
 	BF_TRY(bf_text_end(t.options, &options, err));
 	BF_TRY(bf_text_end(t.detail, &details, err));
 	BF_TRY(bf_text_end(t.hint, &hints, err));
@@ -206,6 +167,8 @@ bf_layout_choice_finish(const BfLayoutChoice *c, const char *table, BfChosenOpti
 	const char *names;
 	BfBuffer *b;
 
+	if (c->single_object != NULL && !c->has_other_objects)
+		return refuse_single_object(c, err);
 	if (c->all.delimiter != 0)
 		BF_TRY(add_layout(c, out, err));
 	BF_TRY(tell(c, table, out, notices, err));

@@ -25,34 +25,27 @@ typedef struct BfChosenOptions
 	int32_t n;
 } BfChosenOptions;
 
-/* Accumulates the layouts of a new table's text files. The caller sets the first three members and
+/* Accumulates the layouts of a new table's text files. The caller sets the first two members and
  * zeroes the rest. */
 typedef struct BfLayoutChoice
 {
 	BfArena *arena;
 	const BfFlatOptions *options;
-	bool infers_columns;
 	BfFileSchema all; /* the first CSV file's layout */
 	bool has_delimiters;
 	bool has_headers;
-	bool has_titles;	   /* the files differ in their number of title lines */
-	BfSpellings spellings; /* the caller sets the columns before the choice is finished */
-	/* For each kind of uncertain guess, the first file that needed it, or NULL. */
-	const char *without_header;
-	const char *doubted_header;
-	const char *second_header;
-	const char *blank_delimiter;
-	const char *single_quotes;
-	const char *partial;
-	const char *single_object;
+	bool has_titles;		   /* the files differ in their number of title lines */
+	BfSpellings spellings;	   /* the caller sets the columns before the choice is finished */
+	const char *single_object; /* the first JSON file whose rows may be in an array, or NULL */
+	bool has_other_objects;
 } BfLayoutChoice;
 
 /* Adds the layout that was inferred for one file. `file` is borrowed. */
 extern BfStatus bf_layout_choice_add(BfLayoutChoice *c, const char *file, const BfFileSchema *own,
 									 BfError *err) BF_MUST_CHECK;
 /*
- * Chooses the options of the table and of its columns, and adds one notice that lists them and the
- * uncertain guesses, if there are any.
+ * Chooses the options of the table and of its columns, and adds one notice that lists them. Gives
+ * BF_ERR_VALUE if each JSON file is one object whose array can have the rows.
  */
 extern BfStatus
 bf_layout_choice_finish(const BfLayoutChoice *c, const char *table, BfChosenOptions *out,

@@ -12,7 +12,6 @@ typedef enum Outcome
 {
 	NOT_NEEDED,
 	OWN,
-	FOLLOWS,
 	OPEN, /* the column has a value with two readings, and nothing decides */
 	VARIES
 } Outcome;
@@ -28,7 +27,6 @@ typedef struct Evidence
 {
 	uint8_t delimiter;
 	uint32_t separators;
-	uint32_t orders[3]; /* of the dates with slashes, with points and with hyphens */
 } Evidence;
 
 typedef Choice (*Chooser)(const Evidence *all, const BfColumnSpelling *c);
@@ -55,7 +53,7 @@ may_follow(const Evidence *all, const BfColumnSpelling *c)
 {
 	return all->separators != 0 && all->separators != SEPARATORS &&
 		   bf_flat_may_follow(c->readings, c->is_declared_integer,
-							  all->separators == BF_READS_COMMA ? ',' : '.', all->delimiter);
+							  all->separators == BF_READS_COMMA ? ',' : '.');
 }
 
 /* Without a reason for doubt, the reader takes 1.234 for a fraction. */
@@ -70,23 +68,18 @@ separator_of(const Evidence *all, const BfColumnSpelling *c)
 		return own == SEPARATORS ? (Choice){VARIES, 0} : (Choice){OWN, own};
 	if ((c->readings & (BF_READS_EITHER_COMMA | (doubts_point ? BF_READS_EITHER_POINT : 0))) == 0)
 		return (Choice){NOT_NEEDED, 0};
-	return may_follow(all, c) ? (Choice){FOLLOWS, all->separators} : (Choice){OPEN, 0};
+	return may_follow(all, c) ? (Choice){OWN, all->separators} : (Choice){OPEN, 0};
 }
 
 static Choice
 order_of(const Evidence *all, const BfColumnSpelling *c)
 {
 	const uint32_t own = c->readings & ORDERS;
-	uint32_t alike = 0;
 
+	(void) all;
 	if (own != 0)
 		return own == ORDERS ? (Choice){VARIES, 0} : (Choice){OWN, own};
-	if ((c->readings & BF_READS_EITHER_FIRST) == 0)
-		return (Choice){NOT_NEEDED, 0};
-	for (int i = 0; i < 3; i++)
-		if ((c->readings & BF_READS_PUNCTUATION) == (uint32_t) BF_READS_SLASHES << i)
-			alike = all->orders[i];
-	return alike != 0 && alike != ORDERS ? (Choice){FOLLOWS, alike} : (Choice){OPEN, 0};
+	return (Choice){(c->readings & BF_READS_EITHER_FIRST) != 0 ? OPEN : NOT_NEEDED, 0};
 }
 
 static const char *
@@ -170,10 +163,6 @@ count_columns(const Notice *n, const Option *o, Choice wanted, int32_t *first)
 static BfStatus
 put_doubt(BfBuffer *b, const Option *o, Choice c, BfError *err)
 {
-	if (c.outcome == FOLLOWS)
-		return bf_buffer_printf(b, err,
-								": no value shows %s, so it gets %s '%s', as other columns have.",
-								o->question, o->name, value_of(c.reading));
 	if (c.outcome == OPEN)
 		return bf_buffer_printf(b, err, ": no value shows %s, so queries need option \"%s\".",
 								o->question, o->name);
@@ -207,12 +196,7 @@ put_choice(const Notice *n, const Option *o, Choice c, int32_t *n_found, BfError
 static BfStatus
 tell_of_option(const Notice *n, const Option *o, BfError *err)
 {
-	const Choice choices[] = {{OWN, o->readings[0]},
-							  {OWN, o->readings[1]},
-							  {FOLLOWS, o->readings[0]},
-							  {FOLLOWS, o->readings[1]},
-							  {OPEN, 0},
-							  {VARIES, 0}};
+	const Choice choices[] = {{OWN, o->readings[0]}, {OWN, o->readings[1]}, {OPEN, 0}, {VARIES, 0}};
 	bool needs_hint = false;
 
 	for (const Choice *c = choices; c < choices + sizeof choices / sizeof *choices; c++)
@@ -220,7 +204,7 @@ tell_of_option(const Notice *n, const Option *o, BfError *err)
 		int32_t n_columns;
 
 		BF_TRY(put_choice(n, o, *c, &n_columns, err));
-		needs_hint |= n_columns > 0 && (c->outcome == FOLLOWS || c->outcome == OPEN);
+		needs_hint |= n_columns > 0 && c->outcome == OPEN;
 	}
 	return needs_hint ? bf_buffer_printf(n->texts.hint, err, "\n%s", o->hint) : BF_OK;
 }
@@ -233,12 +217,7 @@ bf_spellings_choose(BfSpellings s, uint8_t delimiter, BfChoiceTexts texts, BfErr
 	const Notice notice = {s, &all, texts, {common.decimal_separator, common.date_order}};
 
 	for (const BfColumnSpelling *c = s.columns; c < s.columns + s.n; c++)
-	{
 		all.separators |= c->readings & SEPARATORS;
-		for (int i = 0; i < 3; i++)
-			if ((c->readings & (uint32_t) BF_READS_SLASHES << i) != 0)
-				all.orders[i] |= c->readings & ORDERS;
-	}
 	for (BfColumnSpelling *c = s.columns; c < s.columns + s.n; c++)
 	{
 		c->decimal_separator = value_of(separator_of(&all, c).reading);

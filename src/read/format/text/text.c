@@ -7,7 +7,8 @@
 #include "base/minmax.h"
 #include "io/stream.h"
 
-/* A schema is guessed from many records of the first files, and from a few of the rest. */
+/* A schema is guessed from many records of the first files, and from a few of the rest. JSON files
+ * are read whole, because any object can have a new member. */
 #define CLOSELY_READ_FILES 4
 #define CLOSE_READ_BYTES ((int64_t) 4 << 20)
 #define BRIEF_READ_BYTES ((int64_t) 32 << 10)
@@ -29,7 +30,8 @@ guess_schema(BfArena *a, BfFileRef ref, const BfFlatOptions *text, int32_t n_ear
 	BfSource *source;
 
 	BF_TRY(bf_source_open_file(a, ref, NULL, &source, err));
-	return bf_flat_guess(a, source, text, bytes_to_read(n_earlier), out, err);
+	return bf_flat_guess(a, source, text, text->json ? INT64_MAX : bytes_to_read(n_earlier), out,
+						 err);
 }
 
 static BfStatus
@@ -105,8 +107,7 @@ open_file(BfArena *a, BfOpenFile *f, BfError *err)
 	BF_TRY(open_head(a, &f->access, &file, err));
 	f->own = file;
 	f->needs_columns = bf_flat_needs_columns(file);
-	if (bf_flat_doubts_spelling(file, &notice) || bf_flat_doubts_members(file, &notice) ||
-		bf_flat_doubts_encoding(file, &notice))
+	if (bf_flat_doubts_members(file, &notice))
 		BF_TRY_PTR(a, f->notice, bf_arena_memdup(a, &notice, sizeof notice), err);
 	return BF_OK;
 }

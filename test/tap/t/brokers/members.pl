@@ -99,7 +99,7 @@ like(messages(qq{SELECT bifang.export_parquet('SELECT 1 AS id', '$file'); CREATE
 my $stream = $node->basedir . '/stream';
 sql(qq{SELECT bifang.export_parquet('SELECT 1 AS id', '$stream/$_')}) for qw(part-0.parquet _spark_metadata/0);
 like(messages(qq{CREATE FOREIGN TABLE stream (id int) SERVER lake OPTIONS (format 'parquet', location '$stream'); TABLE stream}),
-	qr/WARNING: .*Spark stream.*"raw_files"/s, 'files that Spark may not have committed');
+	qr/ERROR: .*Spark stream.*"raw_files"/s, 'files that Spark may not have committed');
 
 # ---- units and logical types
 

@@ -1,7 +1,6 @@
 # Folders of CSV and JSON files: which files make a table, and that one spelling has one value in it.
 use strict;
 use warnings;
-use Encode qw(encode);
 use File::Path qw(make_path remove_tree);
 use File::Basename qw(dirname);
 use PostgreSQL::Test::Utils;
@@ -47,7 +46,12 @@ sub folder
 # ---- files that do not belong together
 
 my $sale = "id,amount\n1,10\n";
-like(folder({ 'a.csv' => $sale, $_ => "About the files\nMade each night\n" }, q{}), qr/\A[(]1,10[)]\n[^\n]*WARNING:\s+skipped[ ]1[ ]file/x, "$_ is skipped") for qw(README.txt LICENSE readme);
+is(folder({ 'a.csv' => $sale, 'empty.dat' => q{}, $_ => "About the files\nMade each night\n" }, q{}), '(1,10)', "$_ is skipped") for qw(README.txt README.md LICENSE readme a.csv.sha256);
+for my $other (qw(2.csv.bz2 3.dat))
+{
+	like(folder({ 'a.csv' => $sale, $other => $sale }, $_), qr/\A[^\n]*ERROR:.*\Q$other\E"[ ]is[ ]not[ ]a[ ]CSV[ ]file.*HINT:.*"location"/sx, "$other is refused for ($_)") for q{}, 'id int, amount int';
+}
+is(said("ALTER TABLE f OPTIONS (SET location '$dir/**/*.csv'); SET client_min_messages = warning; TABLE f") =~ s/\n.*//rsx, '1|10', '... unless a pattern leaves it out');
 is(folder({ 'license.txt' => $sale, 'README.csv' => $sale }, q{}), "(1,10)\n(1,10)", 'but no data with such a name');
 like(folder($_, q{}), qr/no[ ]column[ ]in[ ]common.*HINT:.*"header"/sx, 'files without a common name are refused: ' . join q{ }, sort keys %{$_})
   for ({ 'a.csv' => $sale, 'notes.txt' => "About\nthem\n" }, { 'p1' => "Ann,Oslo\nBo,Rome\n", 'p2' => "Cy,Bern\nDi,Linz\n" },
@@ -94,38 +98,13 @@ like(later({ %german, 'm=2/a.tsv' => "town\tsales\n" . "C\t7\n" x 1500 . "C\t2.5
 like(folder({ %german, 'm=1/a.tsv' => "town;sales\nA;1.234,50\n" }, $sales), $asks, 'also beside another delimiter');
 is(folder({ 'a.tsv' => "town\tsales\nA\t2.500\n", 'b.tsv' => "town\tsales\nB\t1.5\n" }, $sales), "(A,2.50)\n(B,1.50)", 'but not beside points');
 
-like(folder({ 'a.csv' => encode('cp1252', "name,n\n$_,1\n") }, 'name text, n int', q{encoding 'WIN1252'}), qr/\A[(].*,1[)]\z/x, 'a letter and a sign that are valid UTF-8 by chance are read')
-  for "NESCAF\x{c9}\x{ae}", "Gru\x{df}\x{201c}";
-for my $case ([ 'WIN1252', 'cp1252', "Ren\x{e9}e" ], [ 'SJIS', 'cp932', "\x{6771}\x{4eac}" ])
-{
-	my ($option, $encoding, $name) = @{$case};
-	my %files = ('a.csv' => encode($encoding, "name,n\n$name,1\n"), 'b.csv' => "name,n\nAnn,2\n", 'c.csv' => encode('UTF-8', "\x{feff}name,n\n$name,3\n"));
-
-	like(folder(\%files, 'name text, n int', "encoding '$option'"), qr/\A(?:[(].*[)]\n?){3}\z/x, "$option goes with ASCII, and with UTF-8 that has a byte order mark");
-	for my $n_rows (0, 300_000)
-	{
-		folder({ %files, 'd.csv' => encode('UTF-8', "name,n\n" . "Bo,4\n" x $n_rows . "$name,5\n") }, 'n int', "encoding '$option'");
-		is(said(q{SET client_min_messages = warning; ALTER TABLE f ADD name text; SELECT count(DISTINCT name), sum(n) FROM f WHERE n IN (1, 3, 5)}), '1|9', "and with other UTF-8, after $n_rows rows");
-	}
-	folder({ 'a.csv' => encode('UTF-8', "name,n\n" . substr($name, -2, 1) . ",1\n") . "Bo,4\n" x 300_000 . encode($encoding, "$name,1\n") }, 'n int', "encoding '$option'");
-	is(said('SELECT count(*) FROM f'), 300_002, 'a character that is UTF-8 by chance does not decide');
-}
-for my $case ([ 'WIN1250', encode('cp1250', "T\x{11a}\x{17d}BA\n") ], [ 'WIN1251', encode('cp1251', "\x{41d}\x{456}\n") ], [ 'GBK', encode('gbk', "\x{5973}\n") x 9 ],
-	[ 'WIN1252', encode('UTF-8', "Zo\x{eb}\n") x 8 . "Bo\n" x 2000 . encode('cp1252', "Zo\x{eb}\n") ])
-{
-	my ($option, @lines) = @{$case};
-
-	like(folder({ 'a.csv' => join q{}, "name\n", @lines }, 'name text', "encoding '$option'"), qr/ERROR:.*in[ ]UTF-8.*\nHINT/x, "a file that can be $option or UTF-8 is refused");
-}
-my $word = "\x{434}\x{456}\x{457}";
-like(folder({ 'a.csv' => encode('cp1251', "name\n$word\n") }, 'name text', q{encoding 'WIN1251'}), qr/NOTICE:.*read[ ]as[ ]UTF-8/x, 'few characters overrule the option only with a NOTICE');
-is(folder({ 'a.csv' => encode('cp1251', "name\n$word\n$word\n\x{41a}\x{438}\n") }, 'name text', q{encoding 'WIN1251'}), encode('UTF-8', "(\x{41a}\x{438})\n($word)\n($word)"), '... and not before other ones');
-
 # ---- a first line that can be data
 
-like(folder({ 'a.csv' => $_ }, q{}), qr/NOTICE:.*read[ ]as[ ]the[ ]header.*HINT:.*"header"/sx, 'a NOTICE asks for the option: ' . s/\n/ /grx)
-  for "Ann,Oslo\nBo,Rome\n", "Ann,NA\nBo,7\n", "Ann,5,unknown\nBo,6,7\n", "A1,x\nA2,y\n", "A12,Ann\n13,Bo\n", "SW1A 1AA,Ann\n10115,Bo\n", "Store 1,2024,2025\nStore 2,1500,1700\n";
-unlike(folder({ 'a.csv' => $_ }, q{}), qr/first[ ]line/x, 'but not for ' . s/\n/ /grx) for "name,n\nAnn,NA\nBo,7\n", "name,price\nAnn,\$5\n", "land,2019,2020\nDE,1,2\n", "col1,col2\n1,2\n";
+like(folder({ 'a.csv' => $_ }, q{}), qr/ERROR:.*header[ ]or[ ]data.*HINT:.*"header"/sx, 'the option is needed for ' . s/\n/ /grx)
+  for "Ann,Oslo\nBo,Rome\nCy,Oslo\n", "Ann,NA\nBo,7\n", "Ann,5,unknown\nBo,6,7\n", "A1,x\nA2,y\n", "A12,Ann\n13,Bo\n", "SW1A 1AA,Ann\n10115,Bo\n", "Store 1,2024,2025\nStore 2,1500,1700\n",
+  "0,1,2\n5,6,7\n", ",0\n0,5\n";
+like(folder({ 'a.csv' => $_ }, q{}), qr/\A[(]/x, 'but not for ' . s/\n/ /grx)
+  for "name,n\nAnn,NA\nBo,7\n", "name,price\nAnn,\$5\n", "land,2019,2020\nDE,1,2\n", "col1,col2\n1,2\n", "V1,V2\n1,2\n", "name,city\nAnn,Oslo\nname,city\n", ",name\n0,Ann\n", "1,2,3\n4,5,6\n";
 
 # ---- a title that can be a row
 
@@ -134,8 +113,9 @@ for my $case ([ "Ann,1,,\nname,a,b,c\nZoe,6,7,8\n", 1 ], [ "Report\nError:,5,6,7
 {
 	my ($text, $line) = @{$case};
 
-	like(folder({ 'a.csv' => $text, 'b.csv' => $text }, $wide), qr/\A(?:[(]Zoe.*\n){2}.*NOTICE:.*[ab][.]csv":[ ]line[ ]$line:.*title.*\nHINT:.*\z/x, 'one NOTICE names the line of ' . $text =~ s/\n/ /grx);
+	like(folder({ 'a.csv' => $text }, $wide), qr/ERROR:.*line[ ]$line:.*HINT:.*"skip_lines"/sx, 'an error names the line of ' . $text =~ s/\n/ /grx);
+	like(folder({ 'a.csv' => $text }, $wide, "skip_lines '$line'"), qr/\A[(]Zoe[^\n]*\z/x, '... which the option skips');
 }
-like(folder({ 'a.csv' => "Ann,Oslo\n\nname,city\nZoe,Bern\n" }, 'name text, city text'), qr/NOTICE:.*line[ ]1:/x, 'also of words above an empty line');
-is(folder({ 'a.csv' => "$_\nname,a,b,c\nZoe,6,7,8\n" }, $wide), '(Zoe,6,7,8)', "but the title $_ is skipped without one") for 'Report,,,', 'Report', 'Made by:,Ann,,';
+like(folder({ 'a.csv' => "Ann,Oslo\n\nname,city\nZoe,Bern\n" }, 'name text, city text'), qr/ERROR:.*line[ ]1:/x, 'also of words above an empty line');
+is(folder({ 'a.csv' => "$_\nname,a,b,c\nZoe,6,7,8\n" }, $wide), '(Zoe,6,7,8)', "but the title $_ is skipped") for 'Report,,,', 'Report', 'Made by:,Ann,,';
 done_testing();

@@ -89,7 +89,6 @@ for my $case ([ 'Shift_JIS', 'cp932', "\x{8868}\x{30dd}\x{ff71}" ], [ 'CP936', '
 }
 put('asia.csv', "t,i\na,1\n\x95,2\n");
 like(failure(table('t text', 'asia.csv', "encoding 'SJIS'") . 'TABLE f'), qr/line\ 3:\ .*no\ character/x, 'half a character is an error');
-like(failure(table('t text', 'asia.csv', "encoding 'GB18030'")), qr/cannot\ be\ "GB18030".*HINT:.*GBK/sx, 'encodings with longer characters are refused');
 put('de.tsv', "n\tprice\n1.234\t7,25\n");
 like(failure(table('n numeric', 'de.tsv') . 'TABLE f'), qr/1\.234\ can\ have\ a\ decimal/x, "1.234 is ambiguous beside another column's decimal comma");
 put('grown.csv', "a,b\n1,2\na,b,c\n3,4,5\n");
@@ -141,14 +140,14 @@ like(rows_of($_, q{}), qr/line\ 1:\ .*header\ or\ data.*HINT:.*"header"/sx, 'yea
 	for "country,2019\nDE,7\n", "Ann,2019,2020\nBob,2001,2005\n";
 like(rows_of($_, 'country text, x int, y int'), qr/line\ 1:\ .*HINT:.*"header"/sx, '... also for declared columns') for "land,2010,2020\nDE,1,2\n", "country,10,20\nDE,1,2\n";
 put('sizes.csv', "size,10,20\nS,1,2\n");
-like(failure(table(q{}, 'sizes.csv')), qr/NOTICE:.*first\ line\ is\ read\ as\ data.*HINT:.*"header"/sx, 'inference says when it finds no header');
+like(failure(table(q{}, 'sizes.csv')), qr/NOTICE:.*header\ 'false'/x, 'inference says when it finds no header');
 put('units.csv', "id,weight\n,kg\n1,2.5\n2,3\n");
-like(failure(table(q{}, 'units.csv')), qr/NOTICE:.*units/sx, '... or a row of units');
+like(failure(table(q{}, 'units.csv')), qr/ERROR:.*units.*HINT:.*"header"/sx, 'a row of units needs the option');
 is(rows_of("0,1\n1,0\n0,1\n", q{}, "header 'true'"), "1|0\n0|1", 'a row can equal a header of numbers');
 is(rows_of("size,10,20\nS,1,2\nM,10,10\nL,3,4\n", '"10" int', "header 'true'"), "1\n10\n3", '... or have the names of columns');
 
 is(rows_of(qq|{"A":1}\n{"a":2}\n{"a":3,"A":4}|, '"A" int, a int'), "1|\n|2\n4|3", 'a member fills only the column of its own name');
-like(rows_of(q|{"Order ID":1,"_id":2}|, 'order_id int, id int'), qr/\A1[|]psql.*WARNING.*"id"/x, 'members are found like the names of a header');
+is(rows_of(q|{"Order ID":1,"_id":2}|, 'order_id int, id int'), '1|', 'members are found like the names of a header');
 like(rows_of(q|{"Order ID":1,"order-id":2}|, 'order_id int'), qr/line\ 1,\ column\ "order_id".*HINT:.*"member"/sx, '... unless two fit one column');
 like(rows_of(q|{"AB":1}|, '"Ab" int, ab int'), qr/several\ columns.*HINT:.*"member"/sx, '... or one fits two');
 
@@ -237,8 +236,22 @@ for my $place ([ here => 'lake', "$dir/tree" ], [ there => 's3', 's3://lake/tree
 store_requests();
 is(sql('SET bifang.enable_store_cache = off; SELECT id FROM there.sales WHERE year = 2025'), 3, 'a condition on a key');
 is(scalar(grep { m{^GET\ /lake/tree/sales/year\S+202[34]/}x } store_requests()), 0, '... reads no other partition');
-put('tree/sales/README.md', 'notes');
-like(failure('SELECT count(*) FROM here.sales'), qr/skipped\ 1\ file\ that\ is\ not\ a\ CSV\ file/x, 'other files are skipped with a warning');
+
+# A location below a table's directory has deleted or repeated rows too.
+for my $case ([ 'Delta Lake', '_delta_log/0.json', 'y=1' ], [ 'Spark streaming', '_spark_metadata/0', 'y=1/m=2' ], [ 'Hudi', 'a/b/.hoodie_partition_metadata', 'a/b' ], [ 'Iceberg', 'metadata/v1.metadata.json', 'data' ])
+{
+	my ($format, $marker, $below) = @{$case};
+	my $root = 'lake/tables/' . substr $format, 0, 4;
+
+	$http->put("$url/$root/$_", { content => "id\n1\n" })->{success} or BAIL_OUT("cannot put $_") for $marker, "$below/part.csv";
+	for my $location (map { "s3://$root/$below$_" } q{}, '/*.csv')
+	{
+		my $table = "DROP FOREIGN TABLE IF EXISTS f; CREATE FOREIGN TABLE f (id int) SERVER s3 OPTIONS (format 'csv', location '$location'";
+
+		like(failure("$table); TABLE f"), qr/cannot\ read\ \Q$format\E.*HINT:.*"raw_files"/sx, "$location is refused");
+		is(sql("$table, raw_files 'true'); TABLE f"), 1, '... unless the option asks for all files');
+	}
+}
 put('own/day=1/a.csv', "Day\n7\n");
 put('own/day=2/a.csv', "Day\n8\n");
 is(sql(table('day int', 'own/*/*.csv') . 'SELECT day FROM f WHERE day = 8'), 8, "below a pattern, a file's own column comes before the key");

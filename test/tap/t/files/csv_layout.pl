@@ -106,19 +106,30 @@ is(rows(q{ALTER FOREIGN TABLE f OPTIONS (skip_last_lines '1');}), 'a|5.00;b|6.00
 has(rows(q{ALTER FOREIGN TABLE f OPTIONS (SET skip_last_lines '0');}), ['Total|11.00'], '... or called a row');
 is(read_as("fund,kind,units\nA,buy,2\nA,buy,3\nA,buy,1\nA,buy,4\nA,sell,10\n", q{}) =~ tr/;//, 4, 'a sale of all units is a row');
 my $years = "Region,Sales,,Cost,\n,2025,2026,2025,2026\nNorth,1,2,3,4\n";
-has(create($years, q{}), ['"header" set to 2'], 'a second header names its option');
+has(create($years, q{}), [ 'ERROR', '"header" to 2' ], 'a second header names its option');
 is(read_as($years, q{}, q{header '2'}), 'North|1|2|3|4', '... which skips it');
 has(create("name,v\nUnits,V\nkey,volts\nA,1\nB,2\nC,3\n", q{}), [q{It needs header '3'}], '... as does a third');
 unlike(create("k,n\na,1\nb,2\nc,many\n", q{}), qr/skip_last/x, 'a word in a last row is no footnote');
-has(create("x y\n1.5 2\n3 4\n", q{}), [q{"delimiter" set to ' '}], 'numbers between blanks name their option');
+has(create("x y\n1.5 2\n3 4\n", q{}), [ 'ERROR', q{"delimiter" to ' '} ], 'numbers between blanks name their option');
 is(read_as(qq{"mpg";"cyl"\n"Mazda";21;6\n"Fiat";32;4\n}, q{}) . said('SELECT column_1 FROM f WHERE cyl = 4'), 'Mazda|21|6;Fiat|32|4Fiat', "R's row names are a column");
 is(read_as("Measured on Monday, 5 January, by the lab\nx,y\n1,2\n3,4\n5,6\n", q{}), '1|2;3|4;5|6', 'a title can have more commas than the header');
 
+my $stray = qq{id\ttitle\n1\t"Heroes\n2\tLow\n3\tSingle 12"\n4\tEnd\n};
+has(read_as($stray, 'id int, title text'), [ 'ERROR', 'line 2', '"quote"' ], 'two stray quotes in a TSV file join no rows');
+is(read_as($stray, q{}, q{quote ''}), '1|"Heroes;2|Low;3|Single 12";4|End', '... where the option says that they are characters');
+is(read_as($stray, q{}, q{quote '"'}), qq{1|Heroes;2\tLow;3\tSingle 12;4|End}, '... but where it says that they are quotes');
+is(read_as(qq{id\ttitle\n1\t"a\nb"\n}, q{}), '1|a;b', 'a value of several lines needs no option');
+
 # ---- JSON
 
-has(create('{"id":1,"amount":5,"d":2026}', 'id int, amuont int, d date'), [ 'WARNING', '"amuont"', 'WARNING', '"d"', 'year' ], 'CREATE warns of a misspelt member, and of a year as a date');
-has(create([ ('{"a":1}') x 5, qq({"a":1}\n) x 5000 . '{"b":1}' ], q{}), ['a member that they lack has no column'], 'it says that it has not seen all members');
-has(create('{"n":2,"results":[{"id":1},{"id":2}]}', q{}), [q{"array_path" set to 'results'}], 'one object names the option for its array');
+has(create('{"id":1,"amount":5}', 'id int, amuont int'), [ 'NOTICE', '"amuont"' ], 'CREATE tells of a member that the files lack');
+has(read_as('{"d":2026}', 'd date'), [ 'ERROR', 'can be a year', '"unit"' ], 'a year is no date');
+is(read_as('{"d":2026}', q{d date OPTIONS (unit 'days')}), '1975-07-20', '... unless it counts days');
+create([ ('{"a":1}') x 5, qq({"a":1}\n) x 600_000 . '{"b":7}' ], q{});
+is(said('SELECT sum(b) FROM f'), 7, 'a member gets its column, however late it comes');
+my $results = '{"n":2,"results":[{"id":1},{"id":2}]}';
+has(create($results, q{}), [ 'ERROR', q{"array_path" to 'results'} ], 'one object needs the option for its array');
+is(read_as($results, q{}, q{array_path '$'}), '2|[{"id": 1}, {"id": 2}]', '... which can also name the object');
 my $features = '{"about":"' . 'x' x 5e6 . '","features":[' . join(q{,}, ('{"id":2,"geometry":{"type":"Point"}}') x 150_000) . ']}';
 has(create($features, q{}), [ 'ERROR', '"array_path"' ], '... also a large one');
 create($features, q{}, q{array_path 'features'});
@@ -154,7 +165,7 @@ for my $case (
 	[ 'a repeated header of two lines', 'a|b;c|d', "id,k\nno,km\na,b\nid,k\nno,km\nc,d\n", q{}, q{header '2'} ],
 	[ 'a quoted title', 'Ann|Oslo;Bo|Rome', qq{"Report"\n"name","city"\n"Ann","Oslo"\n"Bo","Rome"\n}, q{} ],
 	[ 'a quoted label', 'x|y|5.5', qq{"Account","123"\n\n"a","b","amount"\n"x","y","5.5"\n}, q{} ],
-	[ 'a header above short records', 'Ann|unknown|;Bo|5|;Cy|6|', "name,age,note\nAnn,unknown\nBo,5\nCy,6\n", q{}, q{missing_columns 'null'} ],
+	[ 'a header above short records', 'Ann|unknown|;Bo|5|;Cy|6|', "name,age,note\nAnn,unknown\nBo,5\nCy,6\n", q{}, q{missing_columns 'null'}, q{header 'true'} ],
 	[ '... in quotes', '5|;6|', qq{"a"\t"b"\n"5"\n"6"\n}, q{}, q{missing_columns 'null'} ],
 	[ 'a short record has no say', '2|2.5|a;3|1250|b', "id;x;y\n1;1.5\n2;2,5;a\n3;1.250;b\n", 'id int, x numeric, y text', $skip ],
 	[ 'a number against the option', '2|2.5', qq{id,x\n1,"1,5"\n2,2.5\n}, 'id int, x numeric', $skip, q{decimal_separator '.'} ],
@@ -187,7 +198,7 @@ for my $case (
 	[ [ 'line 3', '"skip_lines"' ], $groups, 'id int, name text, km int', q{header '2'} ],
 	[ [ 'line 3', 'counted an empty line' ], "id,k\n\nno,km\n1,12\n2,13\n", 'id text, k text', q{header '2'} ],
 	[ [ 'line 2', 'can be a row' ], "id,k\n2,6\n3,7\n", $pair, q{header '2'} ],
-	[ [ 'line 2', '"skip_lines"' ], "name,age,note\nAnn,unknown\nBo,5\nCy,6\n", q{} ],
+	[ [ 'line 2', '"header"' ], "name,age,note\nAnn,unknown\nBo,5\nCy,6\n", q{} ],
 	[ [ 'another decimal separator', '"decimal_separator"' ], qq{id,x\n1,"1,5"\n2,2.5\n4,1.250\n}, 'id int, x numeric', $skip ],
 	[ [ 'another order', '"date_order"' ], "id,d\n1,13/01/2026\n2,01/14/2026\n", 'id int, d date', $skip ],
 	[ ['3 fields instead of 2'], qq{"a","b"\n"1",5,6\n"2",7\n"3",8,9\n"4",1,2\n}, q{}, $skip ],
@@ -213,7 +224,7 @@ for my $case (
 
 	has(create(@arguments) . rows(), [ 'ERROR', @{$parts} ], "refused: @{$parts}");
 }
-has(create($_->[1], q{}), ["set to '$_->[0]'"], "the NOTICE names the path $_->[0]")
+has(create($_->[1], q{}), ["to '$_->[0]'"], "the HINT names the path $_->[0]")
   for [ '/a.b', '{"a.b":[{"a":1}]}' ], [ 'd.i', '{"d":{"i":[{"a":1}]}}' ], [ 'r', '{"r":[{"a":1}]}{"r":[{"a":2}]}' ];
 has(create("a,b\n05-Jan-26,31/01/2026\n", q{}, q{date_format 'DD-Mon-YY'}), ['several patterns'], 'a date in another form needs a second pattern');
 has(create("k,d\n1,01/02/2026\n", q{}), [ 'NOTICE', '"date_order"' ], 'CREATE tells of dates that no query will read');

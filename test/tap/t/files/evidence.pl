@@ -27,35 +27,35 @@ for my $lat (q{}, 48)
 	has(rows(), [ 'ERROR', '48.137 can have' ], "a column that had only '$lat' takes no separator");
 }
 has(read_as("lat;price\n48.5;2,500\n", q{}), [ 'ERROR', '2,500 can have' ], 'between semicolons, a point makes no thousands either');
-for my $case ([ "a;b\n2,50;1,659\n", q{}, '2.50|1.659' ], [ "a;b\n2.5;48.137\n", q{}, '2.5|48.137' ], [ "a;b\n2,50;1.200\n", 'a numeric, b int', '2.50|1200' ],
-	[ "a;b\n2,50;1.200\n3,10;15\n", q{}, '2.50|1200;3.10|15' ], [ "a;b\n2,50;1,200\n", 'a numeric, b money', '2.50|$1.20' ],
-	[ "a;b\n31/01/2026;{02/03/2026}\n", 'a date, b date[]', '2026-01-31|{2026-03-02}' ],
-	[ qq{a,b\n2.5,"1,200"\n}, 'a numeric, b numeric', '2.5|1200' ], [ "a,b\n31/01/2026,02/03/2026\n", q{}, '2026-01-31|2026-03-02' ])
+for my $case ([ "a;b\n2.5;48.137\n", q{}, '2.5|48.137' ], [ "a;b\n2,50;1.200\n", 'a numeric, b int', '2.50|1200' ], [ "a;b\n2,50;1.200\n3,10;15\n", q{}, '2.50|1200;3.10|15' ],
+	[ qq{a,b\n2.5,"1,200"\n3.5,15\n}, 'a numeric, b numeric', '2.5|1200;3.5|15' ])
 {
 	my ($text, $columns, $expected) = @{$case};
 
-	has(create($text, $columns), [ 'NOTICE', 'Column "b"', 'as other columns have', 'HINT' ], 'a NOTICE names the column that follows another in ' . $text =~ s/\n/ /grx);
-	is(rows(), $expected, '... and reads it');
+	is(read_as($text, $columns), $expected, 'only one reading is likely in ' . $text =~ s/\n/ /grx);
 }
+for my $case ([ "a;b\n2,50;1,200\n", q{} ], [ "a;b\n2,50;1,000\n", 'a numeric, b int' ], [ "a;b\n2,50;1,200\n", 'a numeric, b money' ], [ "a;b\n31/01/2026;{02/03/2026}\n", 'a date, b date[]' ],
+	[ qq{a,b\n2.5,"1,200"\n}, 'a numeric, b numeric' ], [ "a,b\n31/01/2026,02/03/2026\n", q{} ])
+{
+	has(read_as(@{$case}), [ 'ERROR', 'column "b"', 'can have', 'HINT:  Set option' ], 'another column does not decide in ' . $case->[0] =~ s/\n/ /grx);
+}
+is(rows(q{ALTER TABLE f OPTIONS (date_order 'dmy');}), '2026-01-31|2026-03-02', "... but the table's option does");
 
-# A column that showed nothing at CREATE follows the others in a later file, with a NOTICE, or asks.
-for my $case ([ '31/01/2026;', '01/02/2026;03/02/2026', 'date', '2026-02-03' ], [ '2,50;12', '2,50;1,200', 'numeric', '1.200' ], [ '2.50;12', '2.50;48.137', 'numeric', '48.137' ],
-	[ '31.01.2026;', '01.02.2026;03/02/2026', 'date', 'ERROR' ], [ '31/01/2026;', '02/03/2026;02/13/2026', 'date', 'ERROR' ], [ '2,50;3', '1.250;3.5', 'numeric', 'ERROR' ])
+# The same holds in a later file, for a column that showed nothing at CREATE.
+for my $case ([ '31/01/2026;', '01/02/2026;03/02/2026', 'date', 'ERROR' ], [ '2,50;12', '2,50;1,200', 'numeric', 'ERROR' ], [ '2.50;12', '2.50;48.137', 'numeric', '48.137' ],
+	[ '31/01/2026;', '02/03/2026;02/13/2026', 'date', 'ERROR' ], [ '2,50;3', '1.250;3.5', 'numeric', 'ERROR' ])
 {
 	my ($first, $later, $type, $expected) = @{$case};
 
 	create("a;b\n$first\n", "a $type, b $type");
 	add("a;b\n$later\n");
-	has(rows(), $expected eq 'ERROR' ? [ 'ERROR', 'can have' ] : [ "|$expected;", 'NOTICE', 'are read in column "b"' ], "$later after $first: $expected");
+	has(rows(), $expected eq 'ERROR' ? [ 'ERROR', 'can have' ] : ["|$expected"], "$later after $first: $expected");
 }
-create("a;b;c;d\n2,50;;;\n", 'a numeric, b numeric, c numeric, d numeric');
-add("a;b;c;d\n2,50;$_\n") for '1,200;1,300;', ';;1,400', ';;1,500';
-is(join(q{;}, rows() =~ /read[ ]in[ ]column[ ]([^;]*)/gx), '"b", "c";"d"', 'each column that follows is named once');
 create("price;lat\n2,50;48.137\n", q{});
 has(rows('ALTER TABLE f DROP price;'), [ 'ERROR', '48.137 can have' ], 'a dropped column decides no more than before');
 create("a;b\n2,50;12\n", 'a numeric, b int');
 add("a;b\n2,50;1.200\n");
-has(rows(), [ '2.50|12;2.50|1200;', 'NOTICE', 'read in column "b"' ], 'a declared integer has only one reading, and is named too');
+is(rows(), '2.50|12;2.50|1200', 'a declared integer has only one reading');
 
 # ---- dates
 
@@ -135,7 +135,8 @@ for my $codes ([ 'A/5 21171', 113_803, 373_450 ], [ '193518217X', '1935182170', 
 has(create("k,x\n1,unknown\n2,5\n3,unknown\n4,6\n5,7\n", q{}), ['null_words'], 'a repeated word may be one');
 has(read_as('{"id":1}', 'doc jsonb'), [ 'ERROR', q{member '$'} ], 'a table of whole objects is told its option');
 is(read_as('{"id":1}', q{doc jsonb OPTIONS (member '$')}), '{"id": 1}', '... which reads them');
-has(create("id,name\n1,'Ann'\n2,'Bo'\n", $_), [ 'NOTICE', 'single quotes', q{"quote" set to ''''} ], "single quotes name their option for ($_)") for q{}, 'id int, name text';
-is(read_as("id,name\n1,'Ann'\n", q{}, q{quote ''''}), '1|Ann', '... which removes them');
+has(create("id,name\n1,'Ann'\n2,'Bo'\n", $_) . rows(), [ 'ERROR', 'single quotes', q{"quote" to ''''} ], "single quotes need their option for ($_)") for q{}, 'id int, name text';
+is(read_as("id,name\n1,'Ann'\n", q{}, q{quote '"'}), "1|'Ann'", '... which keeps them');
+is(read_as("id,name\n1,'Ann'\n", q{}, q{quote ''''}), '1|Ann', '... or removes them');
 unlike(create("id,name\n1,'Allo'\n2,Bo\n", q{}), qr/single/x, 'one value in single quotes is a text');
 done_testing();

@@ -22,16 +22,16 @@ create("id,day\n1,05-Jan-26\n2,06-Jan-26\n", 'id int, day date', $skip);
 like(told('SELECT count(*) FROM f'), qr/\A0\nleft[ ]out[ ]2[ ]lines[ ]of[ ]table[ ]"f",[ ]such[ ]as[ ]in[ ]"FILE":[ ]line[ ]2,[ ]column[ ]"day":[^\n]*05-Jan-26[^\n]*\z/x,
 	'the NOTICE has the number and the first reason');
 create([ "id,n\n1,2\n,\nid,n\n", "id,n\n2,3\n3\n4,\"a\nb\"\n" ], 'id int, n int', $skip);
-has(rows(), [ '1|2;2|3;', 'left out 5 lines', last_file() . '": line 3: the record has 1 field', 'bad records: 3, empty rows: 1, repeated headers: 1', '"value_error"' ],
+has(rows(), [ '1|2;2|3;', 'left out 4 lines', last_file() . '": line 3: the record has 1 field', 'bad records: 3, empty rows: 1', '"value_error"' ],
 	'a bad record comes before harmless reasons, in whichever file');
-has(told(q{ALTER TABLE f OPTIONS (SET bad_records 'null'); SELECT count(*) FROM f}), [ "4\nleft out 2 lines", 'line 3: all fields' ], 'a row of NULLs is not left out');
+has(told(q{ALTER TABLE f OPTIONS (SET bad_records 'null'); SELECT count(*) FROM f}), [ "4\nleft out 1 line", 'line 3: all fields' ], 'a row of NULLs is not left out');
 create(qq({"a":1}\n{"a":\n{"a":3}\n), 'a int', $skip);
 is(told('SELECT sum(a) FROM f'), qq{4\nleft out 1 record of table "f", in "FILE": line 2: invalid JSON}, 'JSON tells too');
 
 create("id,t\n1,a\nx,secret\n", 'id int, t text', $skip);
 my $one = qr/\Aleft[ ]out[ ]1[ ]line[^\n]*\z/x;
 like(told($_) =~ s/\A(?:\d+\n)*//rx, $one, "one NOTICE for $_")
-  for 'CREATE TABLE copied USING heap AS TABLE f', 'COPY (SELECT id FROM f) TO STDOUT', 'BEGIN; DECLARE c CURSOR FOR SELECT id FROM f; FETCH ALL c; COMMIT',
+  for 'CREATE TABLE copied USING heap AS TABLE f', 'COPY (SELECT id FROM f) TO STDOUT', 'BEGIN; DECLARE c CURSOR FOR SELECT id FROM f; FETCH ALL c; ROLLBACK',
   'SELECT (SELECT max(id + g) FROM f) FROM generate_series(1, 5) g', 'SET bifang.vector_aggregates = off; SELECT count(*) FROM f';
 unlike(said('EXPLAIN TABLE f'), qr/left[ ]out/x, 'a plan alone leaves nothing out');
 create("id\n1\nsecret\n", 'id int', $skip);
@@ -95,10 +95,10 @@ has(read_as("a,b\n1,2\n,,\n3,4\n", 'a int, b int', q{keep_empty_rows 'true'}), [
 # ---- titles and headers
 
 create("Report\nid,n\n1,2\n", q{});
-is(rows(), '1|2', 'the titles that CREATE has told of need no NOTICE');
+is(rows(), '1|2', 'a title is skipped');
 add("Report\nof May\nid,n\n3,4\n");
-has(rows(), [ 'left out 2 lines', 'line 1: the line is skipped as a title' ], 'other titles get one');
-is(read_as("Report\n#x\nid,n\n\n1,2\n \n#y\nThe end\n\n", 'id int, n int', q{skip_lines '1'}, q{comment '#'}, q{skip_last_lines '1'}), '1|2', 'blank lines and those of options need none');
+is(rows(), '1|2;3|4', '... and so are other titles');
+is(read_as("Report\n#x\nid,n\n\n1,2\n \n#y\nThe end\n\n", 'id int, n int', q{skip_lines '1'}, q{comment '#'}, q{skip_last_lines '1'}), '1|2', 'blank lines and those of options get no NOTICE');
 is(read_as("n\n#x\n1\n", 'n int', q{comment '#'}, q{keep_empty_rows 'true'}), '1', 'a comment is no empty row');
 is(read_as("1,2\n3,4\nid,n\n", 'id int, n int'), '1|2;3|4', 'a header that sorting has moved is no repetition');
 done_testing();

@@ -86,26 +86,20 @@ check_contents(const BifangWorklist *w)
 {
 	BifangFilesWork *work = bifang_files_work(w);
 	const BfFileFormat *type = w->kind->format.file_format;
-	List *skipped = NIL;
 	int32 n_foreign = 0;
 
 	for (int32 i = 0; i < w->pins->n_sources; i++)
 	{
-		const char *path = w->pins->sources[i].path;
-
 		if (!work->pruned[i] && !work->checked[i])
 		{
 			work->checked[i] = true;
 			work->foreign[i] = !bifang_file_counts(type, work->set.location,
-												   bifang_source_file(w, &w->pins->sources[i]));
-			if (work->foreign[i])
-				skipped = lappend(skipped, unconstify(char *, path));
+												   bifang_source_file(w, &w->pins->sources[i]), ERROR);
 		}
 		n_foreign += work->foreign[i];
 	}
-	if (!IsParallelWorker())
-		bifang_report_other_files(type, work->set.location, skipped,
-								  n_foreign == w->pins->n_sources);
+	if (n_foreign == w->pins->n_sources)
+		bifang_report_no_files(type, work->set.location);
 }
 
 static void

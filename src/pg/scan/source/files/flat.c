@@ -8,11 +8,8 @@
 
 #include "access/table.h"
 #include "access/transam.h"
-#include "catalog/namespace.h"
 #include "catalog/pg_type.h"
-#include "mb/pg_wchar.h"
 #include "utils/lsyscache.h"
-#include "utils/memutils.h"
 #include "utils/syscache.h"
 #include "utils/typcache.h"
 
@@ -24,66 +21,17 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 
-#define HIGH_BYTES 128
-#define PAIRS (HIGH_BYTES * 256)
-
 /* ---- options ---- */
-
-/* Returns the Unicode character of the bytes, or 0 if they are none. */
-static uint16
-character_of(Oid conversion, int encoding, unsigned char *bytes, int n)
-{
-	unsigned char utf8[2 * MAX_CONVERSION_GROWTH + 1];
-
-	if (pg_do_encoding_conversion_buf(conversion, encoding, PG_UTF8, bytes, n, utf8, sizeof utf8,
-									  true) != n)
-		return 0;
-	return (uint16) utf8_to_unicode(utf8);
-}
-
-/* Threads cannot call the server's conversions, so they get a table: the characters of single
- * bytes, and then those of pairs. The session keeps it. */
-static const uint16 *
-characters_of(int encoding)
-{
-	static const uint16 *cached[_PG_LAST_ENCODING_];
-	const int n = HIGH_BYTES + (pg_encoding_max_length(encoding) > 1 ? PAIRS : 0);
-	Oid conversion;
-	uint16 *characters;
-
-	if (cached[encoding] != NULL)
-		return cached[encoding];
-	conversion = FindDefaultConversionProc(encoding, PG_UTF8);
-	if (!OidIsValid(conversion))
-		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_FUNCTION),
-						errmsg("there is no conversion from encoding \"%s\" to UTF-8",
-							   pg_encoding_to_char(encoding))));
-	characters = MemoryContextAllocZero(TopMemoryContext, (Size) n * sizeof *characters);
-	for (int i = 0; i < HIGH_BYTES; i++)
-	{
-		unsigned char bytes[2] = {(unsigned char) (HIGH_BYTES + i), 0};
-
-		characters[i] = character_of(conversion, encoding, bytes, 1);
-		while (n > HIGH_BYTES && characters[i] == 0 && ++bytes[1] != 0)
-			characters[HIGH_BYTES + 256 * i + bytes[1]] =
-				character_of(conversion, encoding, bytes, 2);
-	}
-	return cached[encoding] = characters;
-}
 
 const BfFlatOptions *
 bifang_flat_options(const BifangOptions *o)
 {
-	const uint16 *characters = o->encoding != PG_UTF8 ? characters_of(o->encoding) : NULL;
 	BfFlatOptions *options = palloc(sizeof *options);
 	BfRefusal *r = bifang_refusal();
 
 	bifang_check_refusal(bf_options_flat(&o->values, options, r), r);
 	options->json = bifang_format_takes(o->format, BF_OPTIONS_MEMBERS);
 	options->null = o->null != NULL ? pstrdup(bifang_to_utf8(o->null)) : "";
-	options->code_page = characters;
-	if (characters != NULL && pg_encoding_max_length(o->encoding) > 1)
-		options->code_pairs = characters + HIGH_BYTES;
 	options->zone_dir = bifang_zone_dir();
 	return options;
 }

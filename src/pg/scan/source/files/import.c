@@ -107,7 +107,7 @@ import_directory(BifangImport *im, BifangListing *listing, char *dir)
 	paths = bifang_walk_trees(listing, list_make1(dir), WARNING);
 	if (!bifang_files_check_plain(listing, &im->options, paths, WARNING))
 		return;
-	paths = bifang_files_among(listing, type_of(im), dir, paths);
+	paths = bifang_files_among(listing, type_of(im), dir, paths, WARNING);
 	if (paths == NIL)
 		bifang_import_left_out(name, "its directory has no %s files", type_of(im)->name);
 	else
@@ -121,7 +121,7 @@ import_files(BifangImport *im, BifangListing *listing, List *files)
 	bool parts = false;
 
 	bifang_foreach (char, file,
-					bifang_files_among(listing, type_of(im), im->options.location, files))
+					bifang_files_among(listing, type_of(im), im->options.location, files, WARNING))
 	{
 		const char *name = table_name(im, file);
 

@@ -58,7 +58,7 @@ extern const BfFlatOptions *bifang_flat_options(const BifangOptions *o);
 extern void bifang_flat_declare(BifangFilesWork *work, const BifangOptions *o);
 
 /* schema.c */
-extern void bifang_files_send(int elevel, const BfNotices *notices);
+extern void bifang_files_send(const BfNotices *notices);
 /* In the current context, and with notices about `table`. Returns NULL if a file cannot be read. */
 extern const BfInference *bifang_files_schema(BifangListing *listing, const BifangOptions *o,
 											  const char *table, List *paths, BfError *err);

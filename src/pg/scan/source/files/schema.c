@@ -21,10 +21,10 @@ can_read_as(BfType from, BfType as)
 }
 
 void
-bifang_files_send(int elevel, const BfNotices *notices)
+bifang_files_send(const BfNotices *notices)
 {
 	for (const BfNotice *n = notices->first; n != NULL; n = n->next)
-		ereport(elevel, (errmsg("%s", bifang_shown(n->message)),
+		ereport(NOTICE, (errmsg("%s", bifang_shown(n->message)),
 						 n->detail != NULL ? errdetail("%s", bifang_shown(n->detail)) : 0,
 						 n->hint != NULL ? errhint("%s", bifang_shown(n->hint)) : 0));
 }
@@ -47,7 +47,6 @@ bifang_files_schema(BifangListing *listing, const BifangOptions *o, const char *
 		work.set.declared.options = bifang_flat_options(o);
 	if (bf_infer(a, &work.set, can_read_as, bifang_to_utf8(table), found, err) != BF_OK)
 		return NULL;
-	bifang_files_send(NOTICE, &found->notices);
-	bifang_files_send(WARNING, &found->warnings);
+	bifang_files_send(&found->notices);
 	return found;
 }

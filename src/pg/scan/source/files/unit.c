@@ -133,7 +133,7 @@ bifang_files_tell_left_out(const BifangScan *s)
 
 	bf_left_out_tell(lines, s->work->files->files[lines->first.file],
 					 s->work->files->declared.options, bifang_to_utf8(s->relname), &notices);
-	bifang_files_send(NOTICE, &notices);
+	bifang_files_send(&notices);
 	bifang_arena_free(notices.arena);
 }
 
