@@ -52,7 +52,7 @@
 #define BF_OPTION_TYPE_IDS const char *			/* of ledgers, with commas between them */
 #define BF_OPTION_TYPE_CHARACTER uint8_t		/* of ASCII; 0 = none is given */
 #define BF_OPTION_TYPE_QUOTE BfQuoteOption
-#define BF_OPTION_TYPE_ENCODING const char *	/* iconv's name; NULL for UTF-8 */
+#define BF_OPTION_TYPE_ENCODING const char * /* iconv's name; NULL for UTF-8 */
 /* Texts that are checked when they are set, or converted to UTF-8 when they are read. */
 #define BF_OPTION_TYPE_UTF8 const char *
 #define BF_OPTION_TYPE_COUNT const char *

@@ -102,7 +102,8 @@ iconv_name(const char *given)
 		return psprintf("CP%s", name + 3);
 	if (strncmp(name, "UTF16", 5) == 0 || strncmp(name, "UTF32", 5) == 0)
 		name = psprintf("UTF-%s", name + 3);
-	return strcmp(name, "UTF-16") == 0 || strcmp(name, "UTF-32") == 0 ? psprintf("%sLE", name) : name;
+	return strcmp(name, "UTF-16") == 0 || strcmp(name, "UTF-32") == 0 ? psprintf("%sLE", name)
+																	  : name;
 }
 
 static void
@@ -111,10 +112,11 @@ check_encoding(const BfOption *d, const char *value)
 	const char *name = iconv_name(value);
 
 	if (name != NULL && !bf_recode_knows(name))
-		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
-						errmsg("option \"%s\" cannot be \"%s\"", d->name, value),
-						errhint("It can be WIN1252, SJIS, UTF-16LE, or another name that the server's "
-								"\"iconv -l\" lists.")));
+		ereport(ERROR,
+				(errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
+				 errmsg("option \"%s\" cannot be \"%s\"", d->name, value),
+				 errhint("It can be WIN1252, SJIS, UTF-16LE, or another name that the server's "
+						 "\"iconv -l\" lists.")));
 }
 
 static void

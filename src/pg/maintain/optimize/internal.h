@@ -66,7 +66,8 @@ extern BfStatus bifang_pass_read(const BifangPass *p, const BfInput *input, BfAr
 /* prefetch.c: the inputs before that one were read. Starts to fetch it and those after it. */
 extern void bifang_pass_prefetch(BifangPass *p, int next);
 
-/* spool.c: the rows of all inputs, grouped by their index. Returns NULL where reading input by input is cheaper. */
+/* spool.c: the rows of all inputs, grouped by their index. Returns NULL where reading input by
+ * input is cheaper. */
 extern BifangSort *bifang_spool_begin(BifangPass *p);
 
 /* loaded_files.c: takes the files of loads out of the inputs' ranges, and adds them to the pass's.

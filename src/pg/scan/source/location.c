@@ -125,15 +125,16 @@ bifang_file_counts(const BfFileFormat *type, const char *location, BfFileRef fil
 	if (file.size < 0 && !bf_is_uri(file.uri))
 		file.size = bifang_listing_stat(NULL, file.uri).size;
 	if (!bf_file_has_no_rows(file))
-		ereport(elevel,
-				(errcode(ERRCODE_WRONG_OBJECT_TYPE),
-				 errmsg("file \"%s\" is not a %s file", bifang_shown(file.uri), type->name),
-				 errdetail("It is in location \"%s\", and may have rows.", bifang_shown(location)),
-				 errhint("To leave it out, set option \"location\" to a pattern that ends in "
-						 "\"**/*%s\".%s",
-						 type->extensions[0],
-						 type->is_text ? " A pattern reads the files of any extension that it names."
-									   : "")));
+		ereport(
+			elevel,
+			(errcode(ERRCODE_WRONG_OBJECT_TYPE),
+			 errmsg("file \"%s\" is not a %s file", bifang_shown(file.uri), type->name),
+			 errdetail("It is in location \"%s\", and may have rows.", bifang_shown(location)),
+			 errhint("To leave it out, set option \"location\" to a pattern that ends in "
+					 "\"**/*%s\".%s",
+					 type->extensions[0],
+					 type->is_text ? " A pattern reads the files of any extension that it names."
+								   : "")));
 	return false;
 }
 

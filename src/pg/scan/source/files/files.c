@@ -93,8 +93,8 @@ check_contents(const BifangWorklist *w)
 		if (!work->pruned[i] && !work->checked[i])
 		{
 			work->checked[i] = true;
-			work->foreign[i] = !bifang_file_counts(type, work->set.location,
-												   bifang_source_file(w, &w->pins->sources[i]), ERROR);
+			work->foreign[i] = !bifang_file_counts(
+				type, work->set.location, bifang_source_file(w, &w->pins->sources[i]), ERROR);
 		}
 		n_foreign += work->foreign[i];
 	}
