@@ -247,16 +247,16 @@ TEST(flat_csv_drops_no_line_that_fits_the_table)
 				 {texts, "Ann,,\nBo,,\nname,town,mail\n", "line 1: " FITS},
 				 {numbers, "2026-01-31,Sales,North\nid,n\n1,2\n", "1|2;"},
 				 {days, "12345678,1\nday,id\n", ""},
-				 {mixed, "Account,123,,\nname,n,a,b\nAnn,2,3,4\n", "Ann|2;"},
-				 {mixed, "Sales, 2026\nname,n\n", ""},
+				 {mixed, "Account,123,,\nname,n,a,b\nAnn,2,3,4\n", "line 1: " FITS},
+				 {mixed, "Sales, 2026\nname,n\n", "line 1: " FITS},
 				 {numbers, "Report,March\nid,n\n1,2\n", "1|2;"},
 				 {numbers, "2024,,\nid,x,n\n1,a,2\n", "1|2;"},
-				 {mixed, "Account:,123\nname,n\nAnn,2\n", "Ann|2;"},
+				 {mixed, "Account:,123\nname,n\nAnn,2\n", "line 1: " FITS},
 				 {mixed, "Account,123\nday,name,n\nx,Ann,2\ny,Bo,3\n", "Ann|2;Bo|3;"},
-				 {mixed, "Year,2023,2024\nname,n,m\nAnn,2,3\n", "Ann|2;"},
-				 {texts, "Report, March\nname,town\nAnn,Oslo\n", "Ann|Oslo;"},
-				 {texts, "Made by,Bo\n\nname,town\nAnn,Oslo\n", "Ann|Oslo;"},
-				 {texts, "Who,Where,Count\nname,town,n\nAnn,Oslo,1\n", "Ann|Oslo;"}};
+				 {mixed, "Year,2023,2024\nname,n,m\nAnn,2,3\n", "line 1: " FITS},
+				 {texts, "Report, March\nname,town\nAnn,Oslo\n", "line 1: " FITS},
+				 {texts, "Made by,Bo\n\nname,town\nAnn,Oslo\n", "line 1: " FITS},
+				 {texts, "Who,Where,Count\nname,town,n\nAnn,Oslo,1\n", "line 1: " FITS}};
 	BfFlatOptions promised = csv;
 
 	promised.header = BF_HEADER_ON;
