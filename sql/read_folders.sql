@@ -220,7 +220,8 @@ CREATE FOREIGN TABLE ledgers () SERVER rf OPTIONS (format 'pulsar', location :'l
 SELECT rel, left(columns(rel), 50) FROM unnest('{log, store, ledgers}'::regclass[]) rel;
 
 -- The option format was forgotten.
-ALTER SERVER rf OPTIONS (DROP format);
+ALTER SERVER rf RENAME TO rf_files;
+CREATE SERVER rf FOREIGN DATA WRAPPER bifang_fdw;
 SELECT failure($$SELECT ids('days/1.parquet')$$);
 SELECT failure($$SELECT ids('days')$$);
 
@@ -233,5 +234,5 @@ SELECT left(failure($$SELECT * FROM bifang.read_parquet(at('hudi')) AS (id int)$
 SELECT count(DISTINCT file) FROM bifang.parquet_metadata(at('tree'));
 
 CALL shell('rm -rf read_folders');
-DROP SERVER rf, rf_lake CASCADE;
+DROP SERVER rf, rf_files, rf_lake CASCADE;
 DROP SCHEMA rf, rf_in CASCADE;

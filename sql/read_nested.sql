@@ -52,7 +52,7 @@ ALTER FOREIGN TABLE wrong ALTER COLUMN a TYPE numeric(3,3)[];
 SELECT failure('SELECT * FROM rn.wrong');
 -- Of a plain file, too.
 \set lists :data '/parquet/two_lists.parquet'
-CREATE FOREIGN TABLE plain (int64_list text[]) SERVER rn OPTIONS (format 'parquet', location :'lists');
+CREATE FOREIGN TABLE plain (int64_list date[]) SERVER rn OPTIONS (format 'parquet', location :'lists');
 SELECT failure('SELECT * FROM rn.plain');
 ALTER FOREIGN TABLE plain RENAME COLUMN int64_list TO nope;
 SELECT failure('SELECT * FROM rn.plain');

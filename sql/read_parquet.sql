@@ -30,7 +30,7 @@ SELECT count(*), min(id COLLATE "C"), max(id COLLATE "C") FROM alpha;
 
 -- Several row groups and files; a rescan starts from the first row of the first file.
 \set two :dir '/[ap]*.parquet'
-CREATE FOREIGN TABLE several (id text, file text OPTIONS (meta 'file'), pos bigint OPTIONS (meta 'pos'))
+CREATE FOREIGN TABLE several (id bytea, file text OPTIONS (meta 'file'), pos bigint OPTIONS (meta 'pos'))
 	SERVER rp OPTIONS (location :'two');
 SELECT failure('SELECT id FROM rp.several');
 CREATE FOREIGN TABLE alphas (id text, pos bigint OPTIONS (meta 'pos')) SERVER rp OPTIONS (location :'glob');
@@ -51,7 +51,7 @@ CREATE FOREIGN TABLE other (string_col text, date_string_col varchar(8), timesta
 \set plain :dir '/primitives.parquet'
 ALTER FOREIGN TABLE other OPTIONS (SET location :'plain');
 SELECT string_col, date_string_col, timestamp_col, bigint_col, id FROM other LIMIT 2;
-SELECT failure('SELECT double_col FROM rp.other');
+SELECT double_col FROM other WHERE double_col BETWEEN 3 AND 4;
 ALTER FOREIGN TABLE other ALTER COLUMN date_string_col TYPE varchar(7), ALTER COLUMN id TYPE boolean;
 SELECT failure('SELECT date_string_col FROM rp.other');
 SELECT failure('SELECT id FROM rp.other');

@@ -30,6 +30,7 @@ is_in_scope(const BfTableFormat *f, BfOptionScope scope)
 		case BF_SCOPE_JSON_FILES: return takes(f, BF_OPTIONS_TEXT) && takes(f, BF_OPTIONS_MEMBERS);
 		case BF_SCOPE_MEMBERS: return f->values || takes(f, BF_OPTIONS_MEMBERS);
 		case BF_SCOPE_DECODED: return f->values || takes(f, BF_OPTIONS_TEXT);
+		case BF_SCOPE_IMPORTED: return bf_table_format_converts(f);
 		case BF_SCOPE_RECORDS: return f->values;
 		case BF_SCOPE_LEDGERS: return f->ledgers;
 		case BF_SCOPE_DATABASES: return f->database;

@@ -38,6 +38,14 @@ typedef struct BfTableFormat
 	BF_TABLE_FORMAT_MEMBERS
 } BfTableFormat;
 
+/* True if the values are those of plain files or of records, which are converted to a column's type
+ * as in COPY, with the option time_zone. */
+static inline bool
+bf_table_format_converts(const BfTableFormat *f)
+{
+	return f->values || (f->option_groups & BF_OPTIONS_PLAIN_FILES) != 0;
+}
+
 /* In the functions below, `all` is the NULL-terminated array of all formats. */
 
 /* Rejects an option that does not apply to the format. */

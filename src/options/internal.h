@@ -27,6 +27,7 @@ extern const BfOptionType bfi_option_BOOL;
 extern const BfOptionType bfi_option_INT8;
 extern const BfOptionType bfi_option_TIME;
 extern const BfOptionType bfi_option_AGE;
+extern const BfOptionType bfi_option_ZONE;
 extern const BfOptionType bfi_option_MAP;
 extern const BfOptionType bfi_option_IDS;
 extern const BfOptionType bfi_option_SSLMODE;

@@ -55,6 +55,7 @@
 #define BF_OPTION_TYPE_ENCODING const char * /* iconv's name; NULL for UTF-8 */
 /* Texts that are checked when they are set, or converted to UTF-8 when they are read. */
 #define BF_OPTION_TYPE_UTF8 const char *
+#define BF_OPTION_TYPE_ZONE const char *
 #define BF_OPTION_TYPE_COUNT const char *
 #define BF_OPTION_TYPE_DATE_FORMAT const char *
 /* One of some words each. */
@@ -314,6 +315,13 @@
 	  VALUE("error"), ANYONE, ALL, \
 	  "Handling of numbers, dates and times that the declared type cannot hold: raise an "         \
 	  "error or return NULL.")                                                                     \
+	X(time_zone, "time_zone", ZONE, ON_TABLE | ON_IMPORT, \
+	  TOLD("the session's TimeZone at creation"), ANYONE, IMPORTED, \
+	  "Time zone in which a time without a zone becomes a timestamptz, and the reverse.")          \
+	X(convert_offsets, "convert_offsets", BOOL, ON_TABLE | ON_IMPORT, \
+	  VALUE("false"), ANYONE, DECODED, \
+	  "Converts a text such as 23:30-05 to time_zone for a timestamp column. Otherwise its "       \
+	  "offset is ignored, as in COPY.")                                                            \
 	X(verify_checksums, "verify_checksums", BOOL, ON_SERVER | ON_TABLE, \
 	  VALUE("true"), ANYONE, PARQUET, \
 	  "Verifies the checksums of Parquet pages that have one, and each file's row count "          \

@@ -39,7 +39,8 @@ typedef enum BfOptionScope
 	BF_SCOPE_RECORDS = 1 << 10,
 	BF_SCOPE_LEDGERS = 1 << 11,
 	BF_SCOPE_DATABASES = 1 << 12,
-	BF_SCOPE_JSON_FILES = 1 << 13
+	BF_SCOPE_JSON_FILES = 1 << 13,
+	BF_SCOPE_IMPORTED = 1 << 14 /* plain files and records */
 } BfOptionScope;
 
 /* Who may set an option. */
@@ -61,6 +62,7 @@ typedef enum BfOptionRest
 	BF_REST_FORMAT,	   /* look up the named source type */
 	BF_REST_INT8,	   /* validate the value as a bigint when the option is set */
 	BF_REST_TIME,	   /* validate the value as a timestamptz when it is set */
+	BF_REST_ZONE,	   /* validate the value as a time zone when it is set */
 	BF_REST_AGE,	   /* validate the value as an interval when it is set */
 	BF_REST_GOOGLE_KEY /* validate the value as a service account key when it is set */
 } BfOptionRest;

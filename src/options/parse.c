@@ -347,6 +347,7 @@ OPTION_TYPE(ENCODING, const char *, .kind = "encoding", .take = take_nothing,
 OPTION_TYPE(BOOL, bool, .kind = "boolean", .take = take_bool);
 OPTION_TYPE(INT8, const char *, .kind = "bigint", .take = take_text, .rest = BF_REST_INT8);
 OPTION_TYPE(TIME, const char *, .kind = "timestamptz", .take = take_text, .rest = BF_REST_TIME);
+OPTION_TYPE(ZONE, const char *, .kind = "time zone", .take = take_text, .rest = BF_REST_ZONE);
 OPTION_TYPE(AGE, const char *, .kind = "interval", .take = take_text, .rest = BF_REST_AGE);
 OPTION_TYPE(MAP, const char *, .kind = "prefix=directory, ...", .take = take_text,
 			.check = check_map);

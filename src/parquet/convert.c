@@ -3,6 +3,8 @@
  */
 #include "parquet/internal.h"
 
+#include "vec/server_time.h"
+
 static BfStatus
 check_range(const BfiLeaf *leaf, const int32_t *in, int32_t n, int64_t at, BfError *err)
 {
@@ -27,7 +29,10 @@ millis_to_micros(const int64_t *in, int32_t n, int64_t *out, int64_t at, BfError
 	bool overflow = false;
 
 	for (int32_t i = 0; i < n; i++)
-		overflow |= __builtin_mul_overflow(in[i], 1000, &out[i]);
+		if (bf_file_timestamp_infinity(in[i]) != 0)
+			out[i] = in[i];
+		else
+			overflow |= __builtin_mul_overflow(in[i], 1000, &out[i]);
 	if (overflow)
 		BF_FAIL_AT(err, BF_ERR_VALUE, at, "a timestamp in milliseconds is out of range");
 	return BF_OK;

@@ -87,3 +87,15 @@ bfi_writer_before(const BfiWriter *w, BfiApp app, int major, int minor, int patc
 		return w->minor < minor;
 	return w->patch < patch;
 }
+
+bool
+bf_parquet_spells_null_key(const BfParquetFile *f)
+{
+	const char *version = strstr(f->created_by, "version v");
+	BfiWriter w;
+
+	bfi_writer_parse(f->created_by, &w);
+	if (version != NULL)
+		parse_version(version + strlen("version v"), &w);
+	return w.app == BFI_APP_DUCKDB && (w.major < 1 || (w.major == 1 && w.minor < 5));
+}

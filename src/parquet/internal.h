@@ -51,6 +51,7 @@ typedef struct BfiLeaf
 	BfiConvert convert;
 	int32_t lo; /* RANGE_I32 */
 	int32_t hi;
+	bool is_utc_time;	 /* a time of day that is adjusted to UTC */
 	bool is_unsigned;	 /* order of the values, for statistics */
 	const char *problem; /* literal: why the column can't be scanned; NULL = it can */
 } BfiLeaf;

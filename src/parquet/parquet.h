@@ -92,6 +92,8 @@ extern BfStatus bf_parquet_check_rows(BfParquetFile *f, int32_t rg, BfError *err
 /* Number in the file of the row group's first row. */
 extern int64_t bf_parquet_row_group_first_row(const BfParquetFile *f, int32_t rg);
 extern const char *bf_parquet_created_by(const BfParquetFile *f); /* "" = unknown */
+/* Does the file's writer name the directory of a NULL key "NULL"? DuckDB did before 1.5. */
+extern bool bf_parquet_spells_null_key(const BfParquetFile *f);
 /* Key-value metadata; NULL when absent. */
 extern const char *bf_parquet_key_value(const BfParquetFile *f, const char *key);
 

@@ -272,6 +272,8 @@ build_field(BfParquetFile *f, int32_t node, bool as_element, const BfiShape *slo
 		return build_group(f, node, out, shape, err);
 	shape->leaf = n->leaf;
 	out->type = f->tree.leaves[n->leaf].type;
+	if (f->tree.leaves[n->leaf].is_utc_time)
+		out->meaning.kind = BF_MEANS_UTC_TIME;
 	return BF_OK;
 }
 

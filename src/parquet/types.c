@@ -205,6 +205,7 @@ time_type(BfiLeaf *leaf, const Annotation *a)
 	}
 	if (is_time)
 	{
+		leaf->is_utc_time = a->utc;
 		leaf->type = a->unit == BFI_NANOS ? BF_TYPE(TIME_NS) : BF_TYPE(TIME);
 		leaf->convert = a->unit == BFI_MILLIS ? BFI_CONVERT_I32_I64_1000 : BFI_CONVERT_NONE;
 		return;

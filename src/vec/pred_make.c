@@ -5,6 +5,9 @@
 
 #include <math.h>
 
+#include "base/minmax.h"
+#include "vec/server_time.h"
+
 /* An array has at most so many comparisons that are no part of its IN list. */
 #define ARRAY_LEAVES_MAX 100
 #define NS_PER_US 1000
@@ -346,10 +349,22 @@ first_tick(bf_i128 us, bf_i128 tick_ns)
 	return us * NS_PER_US / tick_ns + (us * NS_PER_US % tick_ns > 0);
 }
 
+/* The first tick at or after a microsecond, where `last` and its negative are the infinities. */
+static bf_i128
+first_tick_of(const BfPredColumn *c, bf_i128 us, bf_i128 tick_ns)
+{
+	const bf_i128 last = c->type.kind == BF_KIND_DATE ? INT32_MAX : INT64_MAX;
+	const bf_i128 tick = first_tick(us, tick_ns);
+
+	return c->has_infinities ? BF_MAX(-last + 1, BF_MIN(tick, last)) : tick;
+}
+
 BfPred *
 bf_pred_times(BfPredMaker *m, const BfPredColumn *c, BfNumberSpan span)
 {
-	const bool is_empty = span.low > span.high;
+	const int64_t slack_us = span.outside ? -c->slack_us : c->slack_us;
+	/* A bound that far out is an infinity, or was computed from one. */
+	const bf_i128 far = c->has_infinities && !span.outside ? BF_TIME_INFINITY / 2 : BF_SPAN_NO_HIGH;
 	bf_i128 tick_ns;
 
 	switch (c->type.kind)
@@ -363,10 +378,11 @@ bf_pred_times(BfPredMaker *m, const BfPredColumn *c, BfNumberSpan span)
 		case BF_KIND_TIMESTAMPTZ_NS: tick_ns = 1; break;
 		default: return not_null(m, c);
 	}
-	if (!is_empty && span.low != BF_SPAN_NO_LOW)
-		span.low = first_tick(span.low, tick_ns);
-	if (!is_empty && span.high != BF_SPAN_NO_HIGH)
-		span.high = first_tick(span.high + 1, tick_ns) - 1;
+	if (span.low > span.high && span.low > -far && span.high < far)
+		return span_pred(m, c, span);
+	span.low = span.low <= -far ? BF_SPAN_NO_LOW : first_tick_of(c, span.low - slack_us, tick_ns);
+	span.high = span.high >= far ? BF_SPAN_NO_HIGH
+								 : first_tick_of(c, span.high + slack_us + 1, tick_ns) - 1;
 	return span_pred(m, c, span);
 }
 
@@ -434,12 +450,22 @@ copy_of(BfPredMaker *m, BfView bytes)
 	return (BfView){copy, bytes.len};
 }
 
+static bool
+fills_column(const BfPredColumn *c, BfView bytes)
+{
+	return c->chars_max > 0 && bytes.len >= (uint32_t) c->chars_max;
+}
+
 BfPred *
 bf_pred_bytes(BfPredMaker *m, const BfPredColumn *c, BfPredKind op, BfView bytes)
 {
 	if (!is_bytes(c->type.kind))
 		return not_null(m, c);
-	return leaf(m, c, op, (BfValue){.v.view = copy_of(m, bytes)});
+	/* The stored text may go on with blanks. */
+	if (fills_column(c, bytes) && op != BF_PRED_EQ && op != BF_PRED_PREFIX)
+		return not_null(m, c);
+	return leaf(m, c, fills_column(c, bytes) ? BF_PRED_PREFIX : op,
+				(BfValue){.v.view = copy_of(m, bytes)});
 }
 
 /* A backslash at the end is an error, which LIKE itself raises. */
@@ -460,8 +486,7 @@ bf_pred_like(BfPredMaker *m, const BfPredColumn *c, BfView pattern)
 		at += p[at] == '\\';
 		prefix[n++] = p[at];
 	}
-	return leaf(m, c, at < pattern.len ? BF_PRED_PREFIX : BF_PRED_EQ,
-				(BfValue){.v.view = {prefix, n}});
+	return bf_pred_bytes(m, c, at < pattern.len ? BF_PRED_PREFIX : BF_PRED_EQ, (BfView){prefix, n});
 }
 
 BfPred *

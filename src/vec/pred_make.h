@@ -35,9 +35,14 @@ typedef struct BfPredColumn
 {
 	int32_t field; /* the column's field number in the BfPred */
 	BfType type;
-	bool loses;		 /* true if a stored value that is not NULL may be read as NULL */
-	bool changes;	 /* true if a query may see a different text than the stored text */
-	bool is_literal; /* true if values are stored as their SQL text, not as their raw bytes */
+	bool loses;			 /* true if a stored value that is not NULL may be read as NULL */
+	bool changes;		 /* true if a query may see a different text than the stored text */
+	bool is_literal;	 /* true if values are stored as their SQL text, not as their raw bytes */
+	bool has_infinities; /* of plain files and records; see vec/server_time.h */
+	/* A query may see a time that is up to this far from the stored one. */
+	int64_t slack_us;
+	/* A query sees no blanks behind this many characters of a text; 0: it sees all. */
+	int32_t chars_max;
 } BfPredColumn;
 
 /* A number rounded down to an integer, with a flag for whether the rounding was exact. */

@@ -284,3 +284,19 @@ bf_value_compare(const BfValue *a, const BfValue *b)
 const bf_i128 bf_wide_powers_of_ten[39] = {
 	NINE_POWERS((bf_i128) 1), NINE_POWERS(BILLION), NINE_POWERS(BILLION *BILLION),
 	NINE_POWERS(BILLION *BILLION *BILLION), THREE_POWERS(BILLION *BILLION *BILLION *BILLION)};
+
+BfType
+bf_field_meant_type(const BfField *f)
+{
+	switch (f->meaning.kind)
+	{
+		case BF_MEANS_DURATION: return BF_TYPE(INTERVAL);
+		case BF_MEANS_MONTHS:
+		case BF_MEANS_DAYS:
+		case BF_MEANS_OTHER_PERIOD: return BF_TYPE(DATE);
+		case BF_MEANS_NANOSECONDS: return BF_TYPE(TIMESTAMP);
+		case BF_MEANS_INT128:
+		case BF_MEANS_UINT128: return (BfType){.kind = BF_KIND_DECIMAL, .precision = 39};
+		default: return f->type;
+	}
+}

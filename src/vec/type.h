@@ -133,6 +133,35 @@ bf_value_children(const BfValue *v)
 	return (const BfValue *) (const void *) v->v.view.ptr;
 }
 
+/* The kinds of values that a plain file stores as another type. Below, n is the stored number, and
+ * "the count" is start + n * step. */
+typedef enum BfMeaningKind
+{
+	BF_MEANS_ITS_TYPE,
+	BF_MEANS_UTC_TIME,	   /* a time of day in UTC */
+	BF_MEANS_DURATION,	   /* the count is in nanoseconds */
+	BF_MEANS_MONTHS,	   /* a period that begins the count's months after January 1970 */
+	BF_MEANS_DAYS,		   /* likewise in days */
+	BF_MEANS_NANOSECONDS,  /* likewise in nanoseconds */
+	BF_MEANS_OTHER_PERIOD, /* a period of a calendar that is not known */
+	BF_MEANS_INT128,	   /* 16 bytes, little-endian */
+	BF_MEANS_UINT128,
+	BF_MEANS_ROW_INDEX /* nothing is stored: the value is the count, with the row's position as n */
+} BfMeaningKind;
+
+typedef struct BfMeaning
+{
+	BfMeaningKind kind;
+	int64_t start;
+	int64_t step;
+} BfMeaning;
+
+static inline bool
+bf_meaning_equal(BfMeaning a, BfMeaning b)
+{
+	return a.kind == b.kind && a.start == b.start && a.step == b.step;
+}
+
 /* A column of a table or file. */
 typedef struct BfField
 {
@@ -156,7 +185,11 @@ typedef struct BfField
 	/* Only these members of the field's JSON documents are wanted, so a reader may give member
 	 * vectors (json/members.h) in place of texts. NULL: texts are wanted. */
 	const struct BfMemberTree *members;
+	BfMeaning meaning; /* only plain files have one */
 } BfField;
+
+/* The type of the values that the field's stored ones mean. */
+extern BfType bf_field_meant_type(const BfField *f);
 
 /* A top-level column list; `schema_id` is Iceberg's. */
 typedef struct BfSchema

@@ -43,7 +43,7 @@ sub create
 }
 
 sub read_as { my @arguments = @_; create(@arguments); return rows(); }
-sub options { my ($table) = @_; return said(q{SELECT ftoptions[3:] FROM pg_foreign_table WHERE ftrelid = '} . ($table // 'f') . q{'::regclass}); }
+sub options { my ($table) = @_; return said(q{SELECT array_remove(ftoptions[3:], 'time_zone=' || current_setting('TimeZone')) FROM pg_foreign_table WHERE ftrelid = '} . ($table // 'f') . q{'::regclass}); }
 sub column_options { return said(q{SELECT string_agg(attname || ':' || array_to_string(attfdwoptions, ' '), ';' ORDER BY attnum) FROM pg_attribute WHERE attrelid = 'f'::regclass AND NOT attisdropped}); }
 sub types { return said(q{SELECT string_agg(format_type(atttypid, atttypmod), ',' ORDER BY attnum) FROM pg_attribute WHERE attrelid = 'f'::regclass AND attnum > 0}); }
 

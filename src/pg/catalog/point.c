@@ -221,7 +221,8 @@ bifang_may_break_constraints(Oid relid, List *query)
 		return true;
 	return (has_constraint &&
 			(o.bad_records == BF_BAD_NULL || o.out_of_range == BF_RANGE_NULL ||
-			 o.invalid_text == BF_INVALID_TEXT_NULL) &&
+			 o.invalid_text == BF_INVALID_TEXT_NULL || o.bad_members == BF_BAD_MEMBER_NULL ||
+			 o.missing_columns != BF_MISSING_ERROR) &&
 			nulls_may_break(c, query)) ||
 		   (o.format->lake && (bifang_point_wanted(&o).kind != BF_ICE_AT_CURRENT ||
 							   o.changes_since != NULL || bifang_travel_is_on()));

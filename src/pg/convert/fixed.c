@@ -14,6 +14,7 @@
 
 #include "vec/iso.h"
 #include "vec/server_numeric.h"
+#include "vec/server_time.h"
 #include "vec/server_typmod.h"
 
 /* 4713-11-24 BC, PostgreSQL's first instant, and its last date, in Unix terms. */
@@ -92,6 +93,28 @@ CONVERT_CHECKED(ts_ts, int64, i64, v >= UNIX_USECS_MIN, TimestampGetDatum(v - BI
 /* Floor, so that nanoseconds before 1970 don't move up. The result is always in range. */
 CONVERT(ts_ns_ts, int64, i64, TimestampGetDatum(v / 1000 - (v % 1000 < 0) - BIFANG_UNIX_USECS))
 
+/* The same with the infinities of plain files and records. */
+#define OR_INFINITY(sign, none, end, finite) \
+	(likely((sign) == 0) ? (finite) : (sign) < 0 ? (none) : (end))
+CONVERT_CHECKED(file_date_date, int32, i32,
+				(v >= UNIX_DAYS_MIN && v <= UNIX_DAYS_MAX) || bf_file_date_infinity(v) != 0,
+				DateADTGetDatum(OR_INFINITY(bf_file_date_infinity(v), DATEVAL_NOBEGIN,
+											DATEVAL_NOEND, v - BIFANG_UNIX_DAYS)))
+CONVERT_CHECKED(file_ts_ts, int64, i64, v >= UNIX_USECS_MIN || bf_file_timestamp_infinity(v) != 0,
+				TimestampGetDatum(OR_INFINITY(bf_file_timestamp_infinity(v), DT_NOBEGIN, DT_NOEND,
+											  v - BIFANG_UNIX_USECS)))
+CONVERT(file_ts_ns_ts, int64, i64,
+		TimestampGetDatum(OR_INFINITY(bf_file_timestamp_infinity(v), DT_NOBEGIN, DT_NOEND,
+									  v / 1000 - (v % 1000 < 0) - BIFANG_UNIX_USECS)))
+
+int
+bifang_out_infinity(const BifangOut *o, BfKind kind, int64 v)
+{
+	if (o->zone == NULL || kind == BF_KIND_TIME || kind == BF_KIND_TIME_NS)
+		return 0;
+	return kind == BF_KIND_DATE ? bf_file_date_infinity((int32) v) : bf_file_timestamp_infinity(v);
+}
+
 /* Midnight of the day. PostgreSQL's last date is past its last timestamp. */
 static void
 date_ts(BifangOut *o, const BfVector *vec, int32 first, int32 n, Datum *values, bool *isnull)
@@ -100,13 +123,12 @@ date_ts(BifangOut *o, const BfVector *vec, int32 first, int32 n, Datum *values, 
 
 	for (int32 i = 0; i < n; i++)
 	{
-		int64 us = ((int64) data[i] - BIFANG_UNIX_DAYS) * USECS_PER_DAY;
+		const bf_i128 us = ((bf_i128) data[i] - BIFANG_UNIX_DAYS) * USECS_PER_DAY;
+		const int sign = bifang_out_infinity(o, BF_KIND_DATE, data[i]);
 
-		if (unlikely(data[i] > (END_TIMESTAMP / USECS_PER_DAY) + BIFANG_UNIX_DAYS ||
-					 !IS_VALID_TIMESTAMP(us)) &&
-			!isnull[i])
+		if (unlikely(!IS_VALID_TIMESTAMP(us)) && sign == 0 && !isnull[i])
 			int_out_of_range(o, data[i], &isnull[i]);
-		values[i] = TimestampGetDatum(us);
+		values[i] = TimestampGetDatum(OR_INFINITY(sign, DT_NOBEGIN, DT_NOEND, (int64) us));
 	}
 }
 
@@ -146,7 +168,9 @@ datetime_text(BifangOut *o, const BfVector *vec, int32 first, int32 n, Datum *va
 		if (isnull[i])
 			continue;
 		v = i32 ? vec->data.i32[first + i] : vec->data.i64[first + i];
-		if (bf_iso_text(o->from.kind, v, text, sizeof text))
+		if (bifang_out_infinity(o, o->from.kind, v) != 0)
+			values[i] = CStringGetTextDatum(v < 0 ? "-infinity" : "infinity");
+		else if (bf_iso_text(o->from.kind, v, text, sizeof text))
 			values[i] = CStringGetTextDatum(text);
 		else
 			int_out_of_range(o, v, &isnull[i]);
@@ -185,7 +209,7 @@ bifang_numeric_bytes(const uint8 *bytes, uint32 n, int scale)
 	return PointerGetDatum(result);
 }
 
-/* Does numeric(p,s) take it unchanged? */
+/* Does numeric(p,s) take it? Only a value of a plain file or a record may be rounded. */
 static bool
 numeric_fits(BifangOut *o, Datum num)
 {
@@ -202,8 +226,8 @@ numeric_fits(BifangOut *o, Datum num)
 								ObjectIdGetDatum(InvalidOid), Int32GetDatum(-1));
 		MemoryContextSwitchTo(old);
 	}
-	return DatumGetBool(DirectFunctionCall2(numeric_eq, num, rounded)) &&
-		   DatumGetBool(DirectFunctionCall2(numeric_lt, DirectFunctionCall1(numeric_abs, num),
+	return (o->zone != NULL || DatumGetBool(DirectFunctionCall2(numeric_eq, num, rounded))) &&
+		   DatumGetBool(DirectFunctionCall2(numeric_lt, DirectFunctionCall1(numeric_abs, rounded),
 											o->to.numeric_limit));
 }
 
@@ -241,6 +265,7 @@ bifang_numeric_fit(BifangOut *o, Datum num)
 			values[i] = PointerGetDatum(to);                                                 \
 			if (fit)                                                                         \
 			{                                                                                \
+				bifang_out_note_row(o, vec, first + i);                                      \
 				values[i] = bifang_numeric_fit(o, values[i]);                                \
 				bifang_out_nulled(o, &isnull[i]);                                            \
 			}                                                                                \
@@ -271,21 +296,26 @@ d64_numeric(BifangOut *o, const BfVector *vec, int32 first, int32 n, Datum *valu
 	o->bump->left -= used;
 }
 
-/* The fewest digits that mean this double. */
+/* The fewest digits that mean this float. */
 static void
-f64_numeric(BifangOut *o, const BfVector *vec, int32 first, int32 n, Datum *values, bool *isnull)
+float_numeric(BifangOut *o, const BfVector *vec, int32 first, int32 n, Datum *values, bool *isnull)
 {
 	MemoryContext old = MemoryContextSwitchTo(o->bump->cxt);
 
 	for (int32 i = 0; i < n; i++)
 	{
-		double d = vec->data.f64[first + i];
+		const bool is_single = vec->storage == BF_STORE_F32;
+		const double d = is_single ? vec->data.f32[first + i] : vec->data.f64[first + i];
 		char text[DOUBLE_SHORTEST_DECIMAL_LEN];
 
 		values[i] = (Datum) 0;
 		if (isnull[i])
 			continue;
-		double_to_shortest_decimal_buf(d, text);
+		bifang_out_note_row(o, vec, first + i);
+		if (is_single)
+			float_to_shortest_decimal_buf((float) d, text);
+		else
+			double_to_shortest_decimal_buf(d, text);
 		values[i] = DirectFunctionCall3(numeric_in, CStringGetDatum(text),
 										ObjectIdGetDatum(InvalidOid), Int32GetDatum(-1));
 		if (o->to.typmod >= (int32) VARHDRSZ && !isnan(d))
@@ -412,7 +442,7 @@ bifang_choose_fixed(BfType from, Oid typid, bool fits)
 		case BF_KIND_FLOAT64:
 			return (BifangChoice){typid == FLOAT8OID	? f64_float8
 								  : typid == FLOAT4OID	? f64_float4
-								  : typid == NUMERICOID ? f64_numeric
+								  : typid == NUMERICOID ? float_numeric
 														: NULL,
 								  NULL};
 		case BF_KIND_DECIMAL: return choose_decimal(bf_type_storage(from), typid, fits);
@@ -424,5 +454,26 @@ bifang_choose_fixed(BfType from, Oid typid, bool fits)
 		case BF_KIND_TIMESTAMP_NS:
 		case BF_KIND_TIMESTAMPTZ_NS: return choose_datetime(from.kind, typid);
 		default: return choose_number(bf_type_storage(from), from.kind, typid, fits);
+	}
+}
+
+/* The caller has made sure that the time zone changes nothing. */
+BifangChoice
+bifang_choose_fixed_of_file(BfKind kind, Oid typid)
+{
+	const bool is_timestamp = typid == TIMESTAMPOID || typid == TIMESTAMPTZOID;
+
+	switch (kind)
+	{
+		case BF_KIND_FLOAT16:
+		case BF_KIND_FLOAT32:
+			return (BifangChoice){typid == NUMERICOID ? float_numeric : NULL, NULL};
+		case BF_KIND_DATE: return (BifangChoice){typid == DATEOID ? file_date_date : NULL, NULL};
+		case BF_KIND_TIMESTAMP:
+		case BF_KIND_TIMESTAMPTZ: return (BifangChoice){is_timestamp ? file_ts_ts : NULL, NULL};
+		case BF_KIND_TIMESTAMP_NS:
+		case BF_KIND_TIMESTAMPTZ_NS:
+			return (BifangChoice){is_timestamp ? file_ts_ns_ts : NULL, NULL};
+		default: return (BifangChoice){NULL, NULL};
 	}
 }

@@ -6,6 +6,8 @@
  *   views.c   text, bytes and what else has a length
  *   nested.c  arrays and composite types
  *   json.c    nested values as JSON
+ *   cast.c    values of plain files and records that take a cast
+ *   meaning.c values that a plain file stores as another type
  */
 #ifndef BIFANG_PG_CONVERT_INTERNAL_H
 #define BIFANG_PG_CONVERT_INTERNAL_H
@@ -17,6 +19,7 @@
 #include "fmgr.h"
 #include "lib/stringinfo.h"
 
+#include "pg/convert/clock.h"
 #include "pg/convert/out.h"
 #include "pg/server/authors.h"
 #include "pg/server/error.h"
@@ -95,6 +98,16 @@ typedef struct BifangArrayForm
 	char elem_align;
 } BifangArrayForm;
 
+/* The cast from the one part, which reads the value in its own type: from bifang_out_new on. */
+typedef struct BifangCast
+{
+	struct ExprState *state; /* NULL: there is none */
+	struct ExprContext *econtext;
+	bool may_refuse; /* a value that is out of range becomes NULL */
+	bool by_value;
+	int16 length;
+} BifangCast;
+
 struct BifangOut
 {
 	/* From bifang_out_new on. */
@@ -106,12 +119,14 @@ struct BifangOut
 	BfTextPolicy invalid_text;
 	BfRangePolicy out_of_range;
 	bool hide_values;
+	const pg_tz *zone;
 	BifangFlatFn flat;
 	BifangViewFn view; /* VIEW storage: one value; `flat` is then run by it */
 	BifangDeclaredType to;
 	BifangInputFunction input;
 	BifangNestedParts parts;
 	BifangArrayForm array;
+	BifangCast cast;
 
 	/* Until bifang_out_begin says that another file comes. */
 	const char *file;
@@ -127,7 +142,16 @@ struct BifangOut
 	BifangBump *bump; /* where by-reference results go now */
 	bool refused;	  /* the value at hand becomes NULL */
 	bool nulled;	  /* some value of the run did */
+	int32 row;		  /* of the value at hand; -1: not known */
 };
+
+/* Entries of a dictionary are no rows. */
+static inline void
+bifang_out_note_row(BifangOut *o, const BfVector *v, int32 row)
+{
+	if (v != o->dict.of)
+		o->row = row;
+}
 
 /* Room for `size` bytes in one piece. */
 extern void bifang_bump_reserve(BifangOut *o, BifangBump *b, size_t size);
@@ -167,6 +191,9 @@ extern bool bifang_out_run(BifangOut *o, const BfVector *v, int32 first, int32 n
 						   bool *isnull, const bool *parent);
 extern void bifang_out_reset(BifangOut *o);
 
+/* The sign of the infinity that a date or a timestamp of that kind is; 0: it is finite. */
+extern int bifang_out_infinity(const BifangOut *o, BfKind kind, int64 v);
+
 /* Big-endian two's complement of any length, palloc'd; scale 0 .. 16383. */
 extern Datum bifang_numeric_bytes(const uint8 *bytes, uint32 n, int scale);
 /* To a declared precision and scale that may not hold the value. */
@@ -174,6 +201,8 @@ extern Datum bifang_numeric_fit(BifangOut *o, Datum num);
 
 /* By storage: `fits` says that a numeric needs no check. */
 extern BifangChoice bifang_choose_fixed(BfType from, Oid typid, bool fits);
+/* What a plain file or a record has in place of that; flat = NULL: the same. */
+extern BifangChoice bifang_choose_fixed_of_file(BfKind kind, Oid typid);
 /* `typmod`: the declared type has a length. */
 extern BifangChoice bifang_choose_view(BfType from, Oid typid, bool typmod);
 /* Does the choice go through the type's input function? */
@@ -196,15 +225,27 @@ typedef struct BifangMisfit
 } BifangMisfit;
 
 /* As bifang_out_can_read, of a base type; `why` (NULL = nobody asks) is filled when there is no
- * conversion. */
-extern bool bifang_out_fits(const BfField *from, Oid typid, BifangMisfit *why);
-/* The same for nested types. */
-extern bool bifang_nested_fits(const BfField *from, Oid typid, BifangMisfit *why);
-/* The same for some members of a struct. */
-extern bool
-bifang_members_fit(const BfField *from, const BfMembers *wanted, Oid typid, BifangMisfit *why);
+ * conversion. `zone` is as in BifangOutWhat. */
+extern bool bifang_out_fits(const BfField *from, Oid typid, const pg_tz *zone, BifangMisfit *why);
+/* The same for nested types, or for some members of a struct. */
+extern bool bifang_members_fit(const BfField *from, const BfMembers *wanted, Oid typid,
+							   const pg_tz *zone, BifangMisfit *why);
+/* Does the type take nested values as JSON? */
+extern bool bifang_holds_json(Oid typid);
 /* Makes the conversions of its parts. */
 extern BifangFlatFn bifang_choose_nested(BifangOut *o, const BifangOutWhat *what);
+
+/* These take base types. The first says whether nothing but a cast converts the field. */
+extern bool bifang_needs_cast(const BfField *f, Oid typid, int32 typmod, const pg_tz *zone);
+extern bool bifang_has_cast(const BfField *f, Oid typid);
+extern BifangFlatFn bifang_choose_cast(BifangOut *o, const BifangOutWhat *what);
+
+/* Does a column of the base type get what the field's values mean, and not the stored ones? */
+extern bool bifang_meaning_applies(const BfField *f, Oid typid);
+/* In the current context. May set o->refused. */
+extern Datum bifang_meant_value(BifangOut *o, const BfField *f, const BfValue *v);
+extern void bifang_meant_flat(BifangOut *o, const BfVector *vec, int32 first, int32 n,
+							  Datum *values, bool *isnull);
 
 /* Appends the row's value; o is what the text is for. */
 extern void

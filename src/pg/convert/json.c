@@ -28,6 +28,7 @@
 #include "utils/fmgrprotos.h"
 #include "utils/json.h"
 #include "utils/memutils.h"
+#include "utils/timestamp.h"
 #include "utils/uuid.h"
 
 #include "pg/server/encoding.h"
@@ -221,8 +222,43 @@ put_view(BifangOut *o, const BfField *f, BfView v, StringInfo s)
 	}
 }
 
+/* A duration is in seconds, as ISO 8601 allows. */
 static void
-put_leaf(BifangOut *o, const BfField *f, const BfVector *v, const BfValue *x, StringInfo s)
+put_meant(BifangOut *o, const BfField *f, const BfValue *x, StringInfo s)
+{
+	const BfKind kind = bf_field_meant_type(f).kind;
+	const Datum value = bifang_meant_value(o, f, x);
+	char buf[MAXDATELEN + 1];
+
+	if (o->refused)
+		appendStringInfoString(s, "null");
+	else if (kind == BF_KIND_DECIMAL)
+		appendStringInfoString(s, DatumGetCString(DirectFunctionCall1(numeric_out, value)));
+	else if (kind == BF_KIND_INTERVAL)
+	{
+		const int64 us = DatumGetIntervalP(value)->time;
+
+		appendStringInfoString(s, "\"PT");
+		put_decimal(us % USECS_PER_SEC == 0 ? us / USECS_PER_SEC : us,
+					us % USECS_PER_SEC == 0 ? 0 : MAX_INTERVAL_PRECISION, s);
+		appendStringInfoString(s, "S\"");
+	}
+	else
+		put_string(
+			s, JsonEncodeDateTime(buf, value, kind == BF_KIND_DATE ? DATEOID : TIMESTAMPOID, NULL));
+	o->refused = false;
+}
+
+static int
+infinity_of(const BifangOut *o, BfKind kind, const BfValue *x)
+{
+	if (kind < BF_KIND_DATE || kind > BF_KIND_TIMESTAMPTZ_NS)
+		return 0;
+	return bifang_out_infinity(o, kind, kind == BF_KIND_DATE ? x->v.i32 : x->v.i64);
+}
+
+static void
+put_stored(BifangOut *o, const BfField *f, const BfVector *v, const BfValue *x, StringInfo s)
 {
 	switch (v->storage)
 	{
@@ -259,6 +295,24 @@ put_leaf(BifangOut *o, const BfField *f, const BfVector *v, const BfValue *x, St
 		case BF_STORE_NESTED:
 		case BF_STORE_COUNT: break;
 	}
+}
+
+static void
+put_leaf(BifangOut *o, const BfField *f, const BfVector *v, const BfValue *x, StringInfo s)
+{
+	const int sign = infinity_of(o, f->type.kind, x);
+
+	if (sign != 0)
+		put_string(s, sign < 0 ? "-infinity" : "infinity");
+	else if (f->meaning.kind != BF_MEANS_ITS_TYPE && bifang_meaning_applies(f, JSONOID))
+	{
+		MemoryContext old = MemoryContextSwitchTo(o->bump->cxt);
+
+		put_meant(o, f, x, s);
+		MemoryContextSwitchTo(old);
+	}
+	else
+		put_stored(o, f, v, x, s);
 }
 
 static void

@@ -16,6 +16,8 @@
 #include "utils/typcache.h"
 #include "utils/xml.h"
 
+#include "pg/convert/clock.h"
+
 static int
 needs_of_members(Oid typid)
 {
@@ -43,9 +45,11 @@ bifang_literal_needs(Oid typid)
 		return needs_of_members(typid);
 	switch (typid)
 	{
-		case DATEOID:
+		case DATEOID: return BIFANG_LITERAL_STYLES | BIFANG_LITERAL_TIMES;
 		case TIMESTAMPOID:
-		case TIMESTAMPTZOID: return BIFANG_LITERAL_STYLES | BIFANG_LITERAL_TIMES;
+		case TIMESTAMPTZOID:
+			return BIFANG_LITERAL_STYLES | BIFANG_LITERAL_TIMES | BIFANG_LITERAL_ZONE;
+		case TIMETZOID: return BIFANG_LITERAL_STYLES | BIFANG_LITERAL_ZONE;
 		case MONEYOID: return BIFANG_LITERAL_STYLES | BIFANG_LITERAL_MONEY;
 		case REGCLASSOID:
 		case REGCOLLATIONOID:
@@ -73,14 +77,6 @@ set_unless(bool is_so, const char *name, const char *value, int *level)
 							 false);
 }
 
-static bool
-is_utc(void)
-{
-	long offset;
-
-	return pg_get_timezone_offset(session_timezone, &offset) && offset == 0;
-}
-
 /* Many locales write money as C does, and a change of the locale is especially slow. */
 static bool
 is_money_of_c(void)
@@ -95,11 +91,20 @@ is_money_of_c(void)
 int
 bifang_literal_begin(int needs)
 {
+	return bifang_literal_begin_in(needs, NULL);
+}
+
+int
+bifang_literal_begin_in(int needs, const pg_tz *zone)
+{
 	const bool has_times = (needs & BIFANG_LITERAL_TIMES) != 0;
 	int level = 0;
 
-	if (needs == 0)
-		return 0;
+	if (zone != NULL && (needs & BIFANG_LITERAL_ZONE) != 0)
+		set_unless(session_timezone == zone, "TimeZone", pg_get_timezone_name((pg_tz *) zone),
+				   &level);
+	if ((needs & ~BIFANG_LITERAL_ZONE) == 0)
+		return level;
 	set_unless(xmloption == XMLOPTION_CONTENT, "xmloption", "content", &level);
 	set_unless(Array_nulls, "array_nulls", "on", &level);
 	if (needs == BIFANG_LITERAL_INPUT)
@@ -110,7 +115,8 @@ bifang_literal_begin(int needs)
 	set_unless(extra_float_digits > 0, "extra_float_digits", "1", &level);
 	set_unless(bytea_output == BYTEA_OUTPUT_HEX, "bytea_output", "hex", &level);
 	set_unless(!quote_all_identifiers, "quote_all_identifiers", "off", &level);
-	set_unless(!has_times || is_utc(), "TimeZone", "UTC", &level);
+	set_unless(!has_times || zone != NULL || bifang_zone_is_utc(session_timezone), "TimeZone",
+			   "UTC", &level);
 	set_unless((needs & BIFANG_LITERAL_MONEY) == 0 || is_money_of_c(), "lc_monetary", "C", &level);
 	set_unless((needs & BIFANG_LITERAL_NAMES) == 0, "search_path", "pg_catalog, pg_temp", &level);
 	return level;

@@ -23,12 +23,15 @@
 
 #include "postgres.h"
 
+#include "pgtime.h"
+
 /* Bits for the groups of settings that a type's text form depends on. */
 #define BIFANG_LITERAL_STYLES 1 /* settings that only choose between spellings */
 #define BIFANG_LITERAL_TIMES 2	/* the time zone, and the order of day and month */
 #define BIFANG_LITERAL_MONEY 4
 #define BIFANG_LITERAL_NAMES 8	/* the search path */
 #define BIFANG_LITERAL_INPUT 16 /* only the settings for parsing: xmloption and array_nulls */
+#define BIFANG_LITERAL_ZONE 32	/* the time zone of a plain file or a record can change a value */
 
 /* Returns the BIFANG_LITERAL_* bits of the settings that the type's text depends on; never 0. */
 extern int bifang_literal_needs(Oid typid);
@@ -37,6 +40,8 @@ extern int bifang_literal_needs(Oid typid);
  * the argument for bifang_literal_end.
  */
 extern int bifang_literal_begin(int needs);
+/* The same with this time zone in place of UTC, unless it is NULL. */
+extern int bifang_literal_begin_in(int needs, const pg_tz *zone);
 extern void bifang_literal_end(int level);
 
 #endif

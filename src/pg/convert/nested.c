@@ -19,8 +19,8 @@
 #include "pg/server/encoding.h"
 #include "vec/lists.h"
 
-static bool
-is_json(Oid typid)
+bool
+bifang_holds_json(Oid typid)
 {
 	return typid == JSONBOID || typid == JSONOID || typid == TEXTOID;
 }
@@ -68,7 +68,8 @@ is_wanted(const BfMembers *wanted, const FormData_pg_attribute *att)
 }
 
 static bool
-composite_fits(const BfField *from, const BfMembers *wanted, Oid typid, BifangMisfit *why)
+composite_fits(const BfField *from, const BfMembers *wanted, Oid typid, const pg_tz *zone,
+			   BifangMisfit *why)
 {
 	TupleDesc desc = lookup_rowtype_tupdesc_noerror(typid, -1, true);
 	bool ok = desc != NULL;
@@ -83,7 +84,7 @@ composite_fits(const BfField *from, const BfMembers *wanted, Oid typid, BifangMi
 			continue;
 		if (child < 0)
 			ok = no_member(from, wanted->n == 0, name, why);
-		else if (!bifang_out_fits(&from->children[child], getBaseType(att->atttypid), why))
+		else if (!bifang_out_fits(&from->children[child], getBaseType(att->atttypid), zone, why))
 			ok = misfit_below(why, psprintf(".%s", name));
 	}
 	if (desc != NULL)
@@ -92,26 +93,21 @@ composite_fits(const BfField *from, const BfMembers *wanted, Oid typid, BifangMi
 }
 
 bool
-bifang_nested_fits(const BfField *from, Oid typid, BifangMisfit *why)
-{
-	return bifang_members_fit(from, &(BfMembers){.n = 0}, typid, why);
-}
-
-bool
-bifang_members_fit(const BfField *from, const BfMembers *wanted, Oid typid, BifangMisfit *why)
+bifang_members_fit(const BfField *from, const BfMembers *wanted, Oid typid, const pg_tz *zone,
+				   BifangMisfit *why)
 {
 	Oid elem = get_element_type(typid);
 	int32 levels;
 	const BfField *inner;
 
 	check_stack_depth();
-	if (is_json(typid))
+	if (bifang_holds_json(typid))
 		return true;
 	if (from->type.kind == BF_KIND_STRUCT && get_typtype(typid) == TYPTYPE_COMPOSITE)
-		return composite_fits(from, wanted, typid, why);
+		return composite_fits(from, wanted, typid, zone, why);
 	inner = bf_field_innermost(from, &levels);
 	if (from->type.kind == BF_KIND_LIST && OidIsValid(elem) && levels <= MAXDIM)
-		return bifang_out_fits(inner, getBaseType(elem), why) || misfit_below(why, "[]");
+		return bifang_out_fits(inner, getBaseType(elem), zone, why) || misfit_below(why, "[]");
 	if (why != NULL)
 		*why = (BifangMisfit){"", psprintf("%s cannot be read as %s", bifang_type_text(from->type),
 										   bifang_pg_type_text(typid, -1))};
@@ -273,7 +269,7 @@ part_of(BifangOut *o, const BifangOutWhat *what, const BfField *field, const cha
 BifangFlatFn
 bifang_choose_nested(BifangOut *o, const BifangOutWhat *what)
 {
-	if (is_json(o->to.typid))
+	if (bifang_holds_json(o->to.typid))
 	{
 		Oid fn;
 

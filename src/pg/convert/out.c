@@ -139,16 +139,22 @@ vector_type(const BfField *f)
 }
 
 bool
-bifang_out_fits(const BfField *from, Oid typid, BifangMisfit *why)
+bifang_out_fits(const BfField *from, Oid typid, const pg_tz *zone, BifangMisfit *why)
 {
 	BfType type = vector_type(from);
 
-	if (bf_type_storage(type) == BF_STORE_NESTED)
-		return bifang_nested_fits(from, typid, why);
-	if (is_by_input(from) || choose(type, typid, false, true).flat != NULL)
+	if (zone != NULL && bifang_needs_cast(from, typid, -1, zone))
+	{
+		if (bifang_has_cast(from, typid))
+			return true;
+	}
+	else if (bf_type_storage(type) == BF_STORE_NESTED)
+		return bifang_members_fit(from, &(BfMembers){.n = 0}, typid, zone, why);
+	else if (zone != NULL || is_by_input(from) || choose(type, typid, false, true).flat != NULL)
 		return true;
 	if (why != NULL)
-		*why = (BifangMisfit){"", psprintf("%s cannot be read as %s", bifang_type_text(from->type),
+		*why = (BifangMisfit){"", psprintf("%s cannot be read as %s",
+										   bifang_type_text(bf_field_meant_type(from)),
 										   bifang_pg_type_text(typid, -1))};
 	return false;
 }
@@ -156,7 +162,7 @@ bifang_out_fits(const BfField *from, Oid typid, BifangMisfit *why)
 bool
 bifang_out_can_read(const BfField *from, Oid typid, int32 typmod)
 {
-	return bifang_out_fits(from, getBaseTypeAndTypmod(typid, &typmod), NULL);
+	return bifang_out_fits(from, getBaseTypeAndTypmod(typid, &typmod), NULL, NULL);
 }
 
 static void
@@ -167,16 +173,21 @@ no_conversion(const BifangOutWhat *what, const BifangMisfit *why)
 	bool hint = bifang_type_default(what->field, &typid, &typmod);
 	bool detail = why->path != NULL && why->path[0] != '\0';
 
-	ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_DATA_TYPE),
-					what->file == NULL
-						? errmsg("column \"%s\" of type %s cannot be read as %s", what->column,
-								 bifang_type_text(what->field->type),
-								 bifang_pg_type_text(what->typid, what->typmod))
-						: errmsg("\"%s\": column \"%s\" of type %s cannot be read as %s",
-								 what->file, what->column, bifang_type_text(what->field->type),
-								 bifang_pg_type_text(what->typid, what->typmod)),
-					detail ? errdetail("\"%s%s\": %s.", what->column, why->path, why->text) : 0,
-					hint ? errhint("Declare it as %s.", bifang_pg_type_text(typid, typmod)) : 0));
+	ereport(ERROR,
+			(errcode(ERRCODE_FDW_INVALID_DATA_TYPE),
+			 what->file == NULL
+				 ? errmsg("column \"%s\" of type %s cannot be read as %s", what->column,
+						  bifang_type_text(bf_field_meant_type(what->field)),
+						  bifang_pg_type_text(what->typid, what->typmod))
+				 : errmsg("\"%s\": column \"%s\" of type %s cannot be read as %s", what->file,
+						  what->column, bifang_type_text(bf_field_meant_type(what->field)),
+						  bifang_pg_type_text(what->typid, what->typmod)),
+			 detail ? errdetail("\"%s%s\": %s.", what->column, why->path, why->text) : 0,
+			 hint ? errhint("Declare it as %s%s.", bifang_pg_type_text(typid, typmod),
+							what->file != NULL && typid != TEXTOID
+								? ", or as text if other files have another type"
+								: "")
+				  : 0));
 }
 
 static void
@@ -185,13 +196,20 @@ choose_conversion(BifangOut *o, const BifangOutWhat *what)
 	const bool is_literal = what->is_literal && o->from.kind == BF_KIND_STRING &&
 							bifang_type_has_own_field(o->to.typid);
 	BifangMisfit why = {0};
-	BifangChoice c;
+	const bool casts =
+		o->zone != NULL && bifang_needs_cast(o->field, o->to.typid, o->to.typmod, o->zone);
+	BifangChoice c = {0};
 	bool fits;
 
-	if (o->from.kind == BF_KIND_STRUCT
-			? !bifang_members_fit(o->field, &o->members, o->to.typid, &why)
-			: !is_literal && !bifang_out_fits(o->field, o->to.typid, &why))
+	if (o->from.kind == BF_KIND_STRUCT && !casts
+			? !bifang_members_fit(o->field, &o->members, o->to.typid, o->zone, &why)
+			: !is_literal && !bifang_out_fits(o->field, o->to.typid, o->zone, &why))
 		no_conversion(what, &why);
+	if (casts || (o->zone != NULL && bifang_meaning_applies(o->field, o->to.typid)))
+	{
+		o->flat = casts ? bifang_choose_cast(o, what) : bifang_meant_flat;
+		return;
+	}
 	if (bf_type_storage(o->from) == BF_STORE_NESTED)
 	{
 		o->flat = bifang_choose_nested(o, what);
@@ -204,8 +222,12 @@ choose_conversion(BifangOut *o, const BifangOutWhat *what)
 			o->to.typmod,
 			bf_integer_digits(bf_integer_digits(o->from.kind) > 0 ? o->from.kind : BF_KIND_UINT64),
 			0);
-	c = is_literal || is_by_input(o->field) ? bifang_choose_input()
-											: choose(o->from, o->to.typid, o->to.typmod >= 0, fits);
+	if (is_literal || is_by_input(o->field))
+		c = bifang_choose_input();
+	else if (o->zone != NULL)
+		c = bifang_choose_fixed_of_file(o->from.kind, o->to.typid);
+	if (c.flat == NULL)
+		c = choose(o->from, o->to.typid, o->to.typmod >= 0, fits);
 	Assert(c.flat != NULL); /* bifang_out_fits said so */
 	o->flat = c.flat;
 	o->view = c.view;
@@ -217,6 +239,8 @@ choose_conversion(BifangOut *o, const BifangOutWhat *what)
 		fmgr_info_cxt(fn, &o->input.fn, o->cxt);
 		if (is_literal || bifang_type_is_literal(o->to.typid))
 			o->input.needs = bifang_literal_needs(o->to.typid);
+		else if (o->zone != NULL)
+			o->input.needs = bifang_literal_needs(o->to.typid) & BIFANG_LITERAL_ZONE;
 	}
 }
 
@@ -236,6 +260,7 @@ bifang_out_new(MemoryContext cxt, const BifangOutWhat *what)
 	o->invalid_text = what->invalid_text;
 	o->out_of_range = what->out_of_range;
 	o->hide_values = what->hide_values;
+	o->zone = what->zone;
 	o->to.declared = what->typid;
 	o->to.typmod = what->typmod;
 	o->to.typid = getBaseTypeAndTypmod(what->typid, &o->to.typmod);
@@ -274,6 +299,8 @@ bifang_out_begin(BifangOut *o, const char *file)
 int32
 bifang_out_fit(const BifangOut *o, const BfVector *v, const BifangRowNumbers *rows, int64 bytes)
 {
+	if (o->cast.state != NULL)
+		o = o->parts.outs[0];
 	if (o->view == NULL || v->form != BF_VEC_FLAT)
 		return rows->n;
 	return bf_scan_views_within(v->data.view, rows->list, rows->first, rows->n, bytes);
@@ -342,6 +369,7 @@ convert_dict(BifangOut *o, const BfVector *v, int32 first, int32 n, Datum *value
 		{
 			if (isnull[i])
 				continue;
+			o->row = first + i;
 			if (o->dict.states[code] == ENTRY_NEW)
 				convert_entry(o, v->dict, code);
 			if (o->dict.states[code] == ENTRY_NULL)
@@ -382,7 +410,7 @@ convert_run(BifangOut *o, const BfVector *v, int32 first, int32 n, Datum *values
 static void
 convert_literals(BifangOut *o, const BfVector *v, int32 first, int32 n, Datum *values, bool *isnull)
 {
-	const int level = bifang_literal_begin(o->input.needs);
+	const int level = bifang_literal_begin_in(o->input.needs, o->zone);
 
 	PG_TRY();
 	{
@@ -431,12 +459,14 @@ run(BifangOut *o, const BfVector *v, int32 first, int32 n, Datum *values, bool *
 		any_null |= isnull[i];
 	}
 	any_null |= v->form == BF_VEC_CONST && isnull[0];
+	o->row = -1;
 	if (o->input.needs != 0)
 		convert_literals(o, v, first, n, values, isnull);
 	else
 		convert_run(o, v, first, n, values, isnull);
 	any_null |= o->nulled;
 	o->nulled = false;
+	o->row = -1;
 	if (unlikely(o->to.checks_domain))
 		check_domain(o, n, values, isnull, parent);
 	return any_null;
@@ -473,6 +503,12 @@ bifang_out_run(BifangOut *o, const BfVector *v, int32 first, int32 n, Datum *val
 		return run(o, v, first, n, values, isnull, parent);
 	bifang_run_as_author(o->to.author, run_checked, &r);
 	return r.any_null;
+}
+
+int32
+bifang_out_failed_row(const BifangOut *o)
+{
+	return o->row;
 }
 
 void

@@ -33,11 +33,23 @@
  * the database cannot hold, 22001 for text that is too long), naming file and column (parts of
  * nested ones as `column.member` and `column[]`); or becomes NULL or, as to text, another one,
  * where the table's options out_of_range and invalid_text say so.
+ *
+ * That is all for an Iceberg table, whose values never change. Values of plain files and of records
+ * come with a time zone, on every way in, and are converted as COPY converts a text:
+ *
+ *   - A value is rounded to its column's precision, and varchar(n) drops blanks behind its length.
+ *   - A string may be declared as any type, and another value as any base type to which it has an
+ *     assignment cast (cast.c). Both use the time zone.
+ *   - An integer column refuses a fraction, and double precision an integer that it would round.
+ *   - Dates and timestamps have infinities (vec/server_time.h).
+ *   - Durations, periods and the like have the type that they mean (meaning.c).
  */
 #ifndef BIFANG_PG_CONVERT_OUT_H
 #define BIFANG_PG_CONVERT_OUT_H
 
 #include "postgres.h"
+
+#include "pgtime.h"
 
 #include "options/words.h"
 
@@ -64,10 +76,18 @@ typedef struct BifangOutWhat
 	Oid chooser;	   /* of the type, for bifang_author_of_column() */
 	bool is_sample;	   /* nobody is shown the values, so domains need no check */
 	bool is_literal;   /* a string is the text of a value, whatever the type is (literal.h) */
+	const pg_tz *zone; /* NULL for an Iceberg table */
 } BifangOutWhat;
 
 /* Can a table's column be read into a foreign table's column declared so? */
 extern bool bifang_out_can_read(const BfField *from, Oid typid, int32 typmod);
+
+/* For a field of a plain file or a record: does a query see the stored values, or times that are at
+ * most *slack_us away from them? Only then do conditions say anything of the stored ones. */
+extern bool bifang_out_keeps_values(const BfField *f, Oid typid, int32 typmod, const pg_tz *zone,
+									int64 *slack_us);
+/* Does the base type round the field's times? NULL stands for any field of a Parquet file. */
+extern bool bifang_out_rounds_time(const BfField *f, Oid typid, int32 typmod);
 
 /* Raises HV004 naming both types (and the file, if given) when there is no conversion. Everything
  * lives in cxt. */
@@ -96,6 +116,8 @@ bifang_out_fit(const BifangOut *o, const BfVector *v, const BifangRowNumbers *ro
 /* The rows into values[0..n) and isnull[0..n). Says whether one of them is NULL. */
 extern bool bifang_out_convert(BifangOut *o, const BfVector *v, const BifangRowNumbers *rows,
 							   Datum *values, bool *isnull);
+/* After an error of that: the row of the vector that has caused it; -1 if it is not known. */
+extern int32 bifang_out_failed_row(const BifangOut *o);
 /* The error context callback that is set while an input function or a domain's check runs. */
 extern void bifang_out_context(void *arg);
 /* Checks a value as a scan does (domains.c). *state begins as NULL, and then lives in cxt. */

@@ -89,7 +89,7 @@ static const struct
 bool
 bifang_type_default(const BfField *field, Oid *typid, int32 *typmod)
 {
-	const BfType t = field->type;
+	const BfType t = bf_field_meant_type(field);
 
 	*typmod = -1;
 	if (t.kind == BF_KIND_LIST && field->n_children == 1 &&

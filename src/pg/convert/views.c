@@ -228,7 +228,8 @@ view_bytea(BifangOut *o, BfView v)
 	return result;
 }
 
-/* varchar(n) and char(n): nothing is cut off but the blanks that char(n) ignores anyway. */
+/* varchar(n) and char(n): nothing is cut off but blanks, and in an Iceberg table only those that
+ * char(n) ignores anyway. */
 static Datum
 view_text_typmod(BifangOut *o, BfView v)
 {
@@ -238,7 +239,7 @@ view_text_typmod(BifangOut *o, BfView v)
 	Datum result;
 	char *to;
 
-	while (chars > max && o->to.typid == BPCHAROID && t.ptr[t.len - 1] == ' ')
+	while (chars > max && (o->to.typid == BPCHAROID || o->zone != NULL) && t.ptr[t.len - 1] == ' ')
 	{
 		t.len--;
 		chars--;
@@ -427,6 +428,7 @@ views_flat(BifangOut *o, const BfVector *vec, int32 first, int32 n, Datum *value
 
 	for (int32 i = 0; i < n; i++)
 	{
+		bifang_out_note_row(o, vec, first + i);
 		values[i] = isnull[i] ? (Datum) 0 : fn(o, data[i]);
 		bifang_out_nulled(o, &isnull[i]);
 	}

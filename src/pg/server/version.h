@@ -694,4 +694,6 @@ typedef Instrumentation BifangInstrumentation;
 /* WCO_VIEW_CONFLICT_CHECK came with minor releases, so the server may be newer than its headers. */
 #define BIFANG_WCO_VIEW_CONFLICT ((WCOKind) (WCO_RLS_MERGE_DELETE_CHECK + 1))
 
+#define BIFANG_HAS_PARALLEL_SUBTRANSACTIONS (PG_VERSION_NUM >= 170000)
+
 #endif

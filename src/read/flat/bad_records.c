@@ -19,6 +19,32 @@ bfi_record_blame(BfFlatFile *f, const uint8_t *start, const uint8_t *at, BfError
 	return err->code;
 }
 
+void
+bf_flat_judge_by(BfFlatFile *f, BfValueJudge *judge)
+{
+	f->judge = judge;
+}
+
+BfStatus
+bfi_record_judge(BfFlatFile *f, const uint8_t *start, int32_t row, BfError *err)
+{
+	for (int32_t i = 0; i < f->n_wanted; i++)
+	{
+		const BfiFlatColumn *c = f->wanted[i];
+		const int32_t column = (int32_t) (c - f->columns);
+
+		if (!f->judge->wants[column])
+			continue;
+		bf_fill_end(c->put.vector, row + 1);
+		if (f->judge->value(f->judge, column, c->put.vector, row, err) == BF_OK)
+			continue;
+		if (bf_error_column(err, c->put.field->name) != BF_ERR_CORRUPT)
+			return err->code;
+		return bfi_record_blame(f, start, start, err);
+	}
+	return BF_OK;
+}
+
 bool
 bfi_record_was_bad(BfFlatFile *f)
 {

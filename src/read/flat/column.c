@@ -651,7 +651,7 @@ two_digits(const uint8_t *p)
 
 /* 12:00:00, with up to six decimals, and with Z or +00. */
 static inline bool
-plain_time(const uint8_t *p, const uint8_t *end, int64_t *micros)
+plain_time(const uint8_t *p, const uint8_t *end, int64_t *micros, bool *is_utc)
 {
 	int64_t unit = MICROS;
 
@@ -663,6 +663,7 @@ plain_time(const uint8_t *p, const uint8_t *end, int64_t *micros)
 	if (p < end && *p == '.')
 		for (p++; p < end && bf_ascii_digit(*p) && unit > 1; p++)
 			*micros += (*p - '0') * (unit /= 10);
+	*is_utc = p < end;
 	return p == end || (end - p == 1 && *p == 'Z') || (end - p == 3 && memcmp(p, "+00", 3) == 0);
 }
 
@@ -674,6 +675,7 @@ put_plain_time(const BfiFlatColumn *c, BfView text, int32_t row)
 	const uint8_t *p = text.ptr;
 	int32_t year, month, day;
 	int64_t days, micros = 0;
+	bool is_utc = false;
 
 	if (text.len < 10 || p[4] != '-' || p[7] != '-' || f->type.kind == BF_KIND_TIME ||
 		f->doc != NULL || two_digits(p) > 99 || two_digits(p + 2) > 99)
@@ -684,13 +686,18 @@ put_plain_time(const BfiFlatColumn *c, BfView text, int32_t row)
 	if (year == 0 || month > 12 || day == 0 || day > days_in[month])
 		return false;
 	if (text.len > 10 && (f->type.kind == BF_KIND_DATE || (p[10] != ' ' && p[10] != 'T') ||
-						  !plain_time(p + 11, p + text.len, &micros)))
+						  !plain_time(p + 11, p + text.len, &micros, &is_utc)))
 		return false;
 	days = bf_days_from_civil(year, month, day);
+	micros += days * BF_SECONDS_PER_DAY * MICROS;
 	if (f->type.kind == BF_KIND_DATE)
 		c->put.vector->data.i32[row] = (int32_t) days;
+	else if (f->type.kind == BF_KIND_TIMESTAMPTZ && !is_utc)
+		c->put.vector->data.i64[row] = bf_clock_to_utc(c->member.clock, micros);
+	else if (f->type.kind == BF_KIND_TIMESTAMP && is_utc && c->member.converts_offsets)
+		c->put.vector->data.i64[row] = bf_clock_to_local(c->member.clock, micros);
 	else
-		c->put.vector->data.i64[row] = days * BF_SECONDS_PER_DAY * MICROS + micros;
+		c->put.vector->data.i64[row] = micros;
 	return true;
 }
 

@@ -492,6 +492,8 @@ put_next(BfFlatFile *f, int32_t row, bool *found, BfError *err)
 		BF_TRY(put_cell(f, f->wanted[i], &f->record, row, err));
 	if (f->checks_cells)
 		BF_TRY(check_texts(f, err));
+	if (f->judge != NULL)
+		BF_TRY(bfi_record_judge(f, f->record.start, row, err));
 	return f->has_first ? check_other_columns(f, f->record.start, err) : BF_OK;
 }
 

@@ -217,6 +217,9 @@ typedef struct BfFlatCounters
 
 /* Sets the counters of a file. Call it before bf_flat_reader(). */
 extern void bf_flat_count_in(BfFlatFile *f, BfFlatCounters counters);
+/* Has the values that judge->wants, by the table's columns, checked while their record can still be
+ * a bad one. The judge is borrowed, and may be NULL. */
+extern void bf_flat_judge_by(BfFlatFile *f, BfValueJudge *judge);
 extern void bf_left_out_add(BfLeftOut *to, const BfLeftOut *from);
 extern int64_t bf_left_out_count(const BfLeftOut *l);
 /* Adds the notice about at least one line that was left out. `file` is the one of l->first, and is

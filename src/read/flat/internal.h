@@ -578,6 +578,9 @@ extern BfStatus bfi_record_blame(BfFlatFile *f, const uint8_t *start, const uint
 /* True if the last failure was only a bad record, so that reading can continue. Clears that
  * state. */
 extern bool bfi_record_was_bad(BfFlatFile *f);
+/* Shows the row to the file's judge, which must exist. Its record begins at `start`. */
+extern BfStatus
+bfi_record_judge(BfFlatFile *f, const uint8_t *start, int32_t row, BfError *err) BF_MUST_CHECK;
 /* Handles a failed record as option bad_records says: skips it, or makes row *n_rows NULL and
  * increments *n_rows. Any other error is returned. */
 extern BfStatus bfi_put_bad_record(BfFlatFile *f, int32_t *n_rows, BfError *err) BF_MUST_CHECK;
@@ -635,6 +638,7 @@ struct BfFlatFile
 	BfiLayout layout;
 	BfiRecord record;
 	uint8_t before; /* the line end that the input has just passed, else 0; for a single column */
+	BfValueJudge *judge; /* borrowed; may be NULL */
 	BfFlatCounters counters;
 	BfiTotals totals;
 	/* End offset of the buffered text for which `checks_cells` was computed. */

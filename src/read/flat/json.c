@@ -356,7 +356,9 @@ put_next(BfFlatFile *f, int32_t row, bool *found, BfError *err)
 		(void) bf_error_column(err, c->put.field->name);
 		return bfi_record_blame(f, start, start, err);
 	}
-	return BF_OK;
+	return *found && f->judge != NULL
+			   ? bfi_record_judge(f, f->values.source.top->text.ptr, row, err)
+			   : BF_OK;
 }
 
 BfStatus

@@ -140,7 +140,8 @@ bool
 bf_file_same_types(const BfField *a, const BfField *b, int32_t n)
 {
 	for (int32_t i = 0; i < n; i++)
-		if (!bf_type_equal(a[i].type, b[i].type) || a[i].n_children != b[i].n_children ||
+		if (!bf_type_equal(a[i].type, b[i].type) || !bf_meaning_equal(a[i].meaning, b[i].meaning) ||
+			a[i].n_children != b[i].n_children ||
 			!bf_file_same_types(a[i].children, b[i].children, a[i].n_children))
 			return false;
 	return true;

@@ -7,6 +7,15 @@
 #include "read/format/format.h"
 #include "read/format/hive.h"
 
+/* The unit of a column of durations or periods, in the first file that has one. */
+typedef struct BfFileUnit
+{
+	BfFileColumn column;
+	BfMeaning unit;
+	const char *path;
+	struct BfFileUnit *next;
+} BfFileUnit;
+
 /* The plain (non-Iceberg) files of one location. All pointers are borrowed. */
 struct BfFileSet
 {
@@ -20,6 +29,7 @@ struct BfFileSet
 	BfFlatTable declared;
 	int32_t n_surveyed;		/* number of files whose heads were searched for decimal commas */
 	bool has_decimal_comma; /* one of the examined files has a decimal comma */
+	BfFileUnit *units;		/* as far as they were needed */
 };
 
 /* Returns the length of a file name without a compression suffix such as .gz. */

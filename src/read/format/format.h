@@ -61,6 +61,9 @@ typedef struct BfOpenFile
 	const BfFileFormat *format;
 	BfFileAccess access;
 	const BfSchema *schema; /* the file's columns; NULL if only a reader knows the types */
+	/* Of a plain file with a schema: its columns with their meanings, and then those that only its
+	 * footer has. */
+	const BfSchema *described;
 	int64_t n_rows;			/* number of rows; -1 if unknown until the file is read */
 	int32_t n_groups;		/* number of row groups, if the format has them */
 	int64_t n_rows_claimed; /* row count set by bf_file_expect_rows; -1: no number is expected */
@@ -97,6 +100,7 @@ typedef struct BfFileRead
 	BfStash *shared_pages;		 /* shared-memory cache of pages; may be NULL */
 	BfParquetCounters *counters; /* counters of row groups and pages; may be NULL */
 	BfFlatCounters flat_counters;
+	BfValueJudge *judge; /* for a text format, as in bf_flat_judge_by(); may be NULL */
 } BfFileRead;
 
 /* The functions of a format whose footer describes row groups. Its files have `schema` and

@@ -5,7 +5,7 @@
  *
  * Keys and values are percent-encoded, and the value __HIVE_DEFAULT_PARTITION__ is NULL. A value is
  * read by the input function of the column's declared type. The word null, in any letter case, is
- * text to Spark and PyArrow but NULL to DuckDB, so for a text column the file decides.
+ * text to most writers but NULL to DuckDB before 1.5, so for a text column the file decides.
  *
  * A file can have a column with the name of a key. The directory takes precedence if it lies below
  * a location that is a directory, as in Spark and DuckDB. For other locations the file's column

@@ -200,12 +200,14 @@ infer_table(BfArena *a, const BfFileSet *set, BfTypeReads reads, const char *tab
 	BF_TRY(bf_schema_union_finish(u, &all, err));
 	*out = (BfInference){.schema = all.schema, .is_uneven = all.is_uneven, .notices.arena = a};
 	if (!set->format->is_text || all.schema.n_fields == 0)
-		return BF_OK;
+	{
+		tell_of_missing(set, &all, &out->notices);
+		return check_notices(out, err);
+	}
 	BF_TRY(spellings_of_inferred(&all, &choice, err));
 	out->spellings = choice.spellings;
 	BF_TRY(bf_layout_choice_finish(&choice, table, &out->options, &out->notices, err));
-	if (set->format->needs_common_columns)
-		tell_of_missing(set, &all, &out->notices);
+	tell_of_missing(set, &all, &out->notices);
 	tell_of_texts(set, &all, table, &out->notices);
 	tell_of_empty(&all, table, &out->notices);
 	if (choice.options->bad_records == BF_BAD_NULL)

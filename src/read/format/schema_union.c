@@ -39,7 +39,7 @@ struct BfSchemaUnion
 static BfStatus
 copy_field(BfArena *a, const BfField *from, BfField *to, BfError *err)
 {
-	*to = (BfField){.type = from->type, .n_children = from->n_children};
+	*to = (BfField){.type = from->type, .n_children = from->n_children, .meaning = from->meaning};
 	BF_TRY_PTR(a, to->name, bf_arena_strdup(a, from->name), err);
 	BF_NEW(a, to->children, from->n_children, err);
 	for (int32_t i = 0; i < from->n_children; i++)
@@ -113,7 +113,20 @@ wider_exact(BfType a, BfType b)
 																			   : BF_TYPE(INT32);
 }
 
-/* Returns a type whose column reads the values of both types, or else the first type. */
+static bool
+is_local_time(BfType t)
+{
+	return t.kind == BF_KIND_DATE || t.kind == BF_KIND_TIMESTAMP ||
+		   t.kind == BF_KIND_TIMESTAMP_NS || t.kind == BF_KIND_INT96;
+}
+
+static bool
+is_instant(BfType t)
+{
+	return t.kind == BF_KIND_TIMESTAMPTZ || t.kind == BF_KIND_TIMESTAMPTZ_NS;
+}
+
+/* Returns a type whose column reads the values of both types. Text reads all. */
 static BfType
 wider_type(BfTypeReads can_read_as, BfType a, BfType b)
 {
@@ -126,17 +139,16 @@ wider_type(BfTypeReads can_read_as, BfType a, BfType b)
 		return wider_exact(a, b);
 	if (a_float && b_float)
 		return a.kind > b.kind ? a : b;
-	if (a_float || b_float)
-	{
-		BfType both =
-			can_read_as(a_float ? b : a, BF_TYPE(FLOAT64)) ? BF_TYPE(FLOAT64) : BF_TYPE(DECIMAL);
-
-		return can_read_as(a, both) && can_read_as(b, both) ? both : a;
-	}
-	/* A timestamp with a zone can be read without one, but then it is another type's value. */
-	if (a.kind == BF_KIND_TIMESTAMPTZ || a.kind == BF_KIND_TIMESTAMPTZ_NS)
-		return b.kind == BF_KIND_STRING ? b : a;
-	return !can_read_as(b, a) && can_read_as(a, b) ? b : a;
+	if ((a_float && whole_digits(b) >= 0) || (b_float && whole_digits(a) >= 0))
+		return can_read_as(a_float ? b : a, BF_TYPE(FLOAT64)) ? BF_TYPE(FLOAT64) : BF_TYPE(DECIMAL);
+	if ((is_instant(a) && is_local_time(b)) || (is_instant(b) && is_local_time(a)))
+		return BF_TYPE(TIMESTAMPTZ);
+	/* A string can be declared as a number or a time, but few strings are such. */
+	if ((a.kind == BF_KIND_STRING && !can_read_as(b, a)) ||
+		(b.kind == BF_KIND_STRING && !can_read_as(a, b)) || whole_digits(a) >= 0 ||
+		whole_digits(b) >= 0 || a.kind == BF_KIND_INTERVAL || b.kind == BF_KIND_INTERVAL)
+		return BF_TYPE(STRING);
+	return can_read_as(b, a) ? a : can_read_as(a, b) ? b : BF_TYPE(STRING);
 }
 
 static BfStatus
@@ -151,8 +163,14 @@ widen(const BfSchemaUnion *u, BfField *f, const BfField *other, BfError *err)
 	}
 	else if (f->type.kind == BF_KIND_LIST && other->type.kind == BF_KIND_LIST)
 		return widen(u, f->children, other->children, err);
-	else if (f->n_children == 0 && other->n_children == 0)
-		f->type = wider_type(u->reads, f->type, other->type);
+	else if (f->n_children == 0 && other->n_children == 0 && other->type.kind != BF_KIND_NULL)
+		*f = (BfField){
+			.name = f->name,
+			.type = wider_type(u->reads, bf_field_meant_type(f), bf_field_meant_type(other))};
+	else if ((f->n_children == 0) != (other->n_children == 0) && other->type.kind != BF_KIND_NULL)
+		*f = (BfField){.name = f->name, .type = BF_TYPE(STRING)};
+	else if (f->type.kind == BF_KIND_LIST && other->type.kind != BF_KIND_NULL)
+		*f = (BfField){.name = f->name, .type = BF_TYPE(VARIANT)};
 	return BF_OK;
 }
 

@@ -2,7 +2,7 @@
  * read/format/schema_union.h: the columns of a set of plain files.
  *
  * Every file is read, because later files often have more columns. A column has the widest of its
- * types. If the types cannot be reconciled, the first one stays and the scan names the other file.
+ * types. If the types have nothing in common, that is text.
  */
 #ifndef BF_READ_FORMAT_SCHEMA_UNION_H
 #define BF_READ_FORMAT_SCHEMA_UNION_H

@@ -16,6 +16,7 @@
 #define BF_READ_VALUE_DECODE_H
 
 #include "read/reader.h"
+#include "read/value/clock.h"
 #include "read/value/event.h"
 #include "read/value/format.h"
 #include "read/value/registry.h"
@@ -72,11 +73,14 @@ typedef struct BfValueMember
 	BfDateOrder date_order;
 	bool in_base64; /* strings are unscaled decimals of that scale */
 	int32_t scale;
-	bool may_quote;		 /* errors can show its values */
-	bool is_named;		 /* the path is the column's name, and no option's */
-	bool for_lake;		 /* its values will be stored in a lake table, where no time is 24:00 */
-	bool in_row;		 /* the row of a change event comes before the event's own members */
-	bool in_primary_key; /* also set for a field of the log */
+	bool may_quote;			 /* errors can show its values */
+	bool is_named;			 /* the path is the column's name, and no option's */
+	bool for_lake;			 /* its values will be stored in a lake table, where no time is 24:00 */
+	bool in_row;			 /* the row of a change event comes before the event's own members */
+	bool in_primary_key;	 /* also set for a field of the log */
+	const BfClock *clock;	 /* of the table's time zone; NULL: UTC */
+	bool converts_offsets;	 /* a text's zone counts also for a timestamp without one */
+	bool nulls_out_of_range; /* a number that its column cannot hold is NULL */
 } BfValueMember;
 
 /* Records as changes (event.h). All members are decoded then, and a bad record is never a row. */

@@ -91,6 +91,10 @@ typedef struct BfiTimeRules
 	int32_t decimals; /* of seconds, 0 to 6 */
 	bool for_lake;
 	BfDateOrder order;
+	const BfClock *clock;
+	bool converts_offsets;
+	/* By a schema, if it says: the value is a TIMESTAMPTZ, or else a DATE or TIMESTAMP. */
+	BfKind source;
 } BfiTimeRules;
 
 /* Text as a row of a flat vector that is neither text nor nested. UUID and BINARY take up to
@@ -107,6 +111,10 @@ extern bool bfi_decimal_text(BfView base64, int32_t scale, char out[BFI_SCALAR_B
 extern bool bfi_interval_text(BfView number, BfTimeUnit unit, char out[BFI_SCALAR_BYTES]);
 /* Days or microseconds, as the kind has them. The text is in lower case, without outer blanks. */
 extern bool bfi_time_parse(const char *text, BfKind kind, BfiTimeRules rules, int64_t *out);
+/* Microseconds since 1970 of a value of rules.source, as the kind has them. */
+extern int64_t bfi_time_convert(int64_t micros, BfKind kind, BfiTimeRules rules);
+/* The sign of the infinity that the text spells, perhaps with outer blanks; 0: it spells none. */
+extern int bfi_time_infinity(BfView text);
 /* The kind that holds all of such a text; BF_KIND_NULL if none does. Knows no zone by its name. */
 extern BfKind bfi_time_kind(const char *text, BfDateOrder order);
 /* Those of Protocol Buffers, from base64 in any number of lines. */

@@ -85,32 +85,21 @@ bfi_quote(BfView text, char out[BFI_QUOTE_BYTES])
 	memcpy(out, n < text.len ? "..." : "\0\0\0", 4);
 }
 
-/* By name, or by the numbers that Debezium takes over from PostgreSQL's JDBC driver. */
-static bool
-is_infinite(BfView text)
-{
-	static const char *const spellings[] = {
-		"infinity",	   "+infinity",			  "-infinity",
-		"nan",		   "9223372036825200000", "-9223372036832400000",
-		"-2147472692", "-2147472691"};
-
-	for (size_t i = 0; i < sizeof spellings / sizeof *spellings; i++)
-		if (text.len == strlen(spellings[i]) &&
-			bf_ascii_same_bytes((const char *) text.ptr, spellings[i], text.len))
-			return true;
-	return false;
-}
-
 static const char *
 hint_for(const BfiMemberColumn *c, const BfField *f, BfView shown)
 {
 	uint32_t quotes = shown.len >= 2 && shown.ptr[0] == '"';
 	BfView text = {shown.ptr + quotes, shown.len - 2 * quotes};
 	bool is_number = text.len > 0 && bfi_json_number(text) == text.len;
+	char number[BFI_SCALAR_BYTES];
 
-	if (is_infinite(text) && (wants_time(f) || (f->type.kind == BF_KIND_DECIMAL && !is_number)))
-		return "Dates, timestamps and numeric(p,s) of records are finite. Declare the column as "
-			   "text or as numeric without a precision, or set option \"bad_members\" to 'null'.";
+	if (wants_time(f) && f->type.kind != BF_KIND_TIME && bfi_time_infinity(text) != 0)
+		return "A lake table's dates and timestamps are finite. Declare the column as text, or set "
+			   "option \"bad_members\" to 'null'.";
+	if (f->type.kind == BF_KIND_DECIMAL && !is_number && bfi_number_text(text, number) &&
+		!bf_ascii_digit(number[*number == '-']))
+		return "A numeric(p,s) of records is finite. Declare the column as numeric without a "
+			   "precision, or set option \"bad_members\" to 'null'.";
 	if ((wants_time(f) || wants_interval(f)) && is_number)
 		return "Column option \"unit\" says whether a number counts 's', 'ms', 'us' or 'ns'.";
 	if (bfi_wants_number(f) && quotes && !is_number && text.len > 0 && text.len % 4 == 0 &&
@@ -143,7 +132,8 @@ typedef struct Scalar
 	BfView text;
 	bool quoted;
 	BfTimeUnit unit;
-	BfView shown; /* in an error */
+	BfView shown;  /* in an error */
+	BfKind source; /* as in BfiTimeRules */
 } Scalar;
 
 static BfStatus
@@ -187,9 +177,25 @@ number_behind(const char *mark)
 	return n;
 }
 
+/* The row stays NULL if the option says so, and the text is a number or spells an infinity. */
 static BfStatus
-put_numeric_text(const BfiMemberColumn *c, const Scalar *s, const BfField *f, BfView *out,
-				 BfError *err)
+put_misfit(const BfiMemberColumn *c, const Scalar *s, const BfField *f, BfVector *v, int32_t row,
+		   BfError *err)
+{
+	char number[BFI_SCALAR_BYTES];
+
+	if (!c->member->nulls_out_of_range ||
+		!(wants_time(f) ? bfi_time_infinity(s->text) != 0 ||
+							  (s->unit != BF_UNIT_NONE && bfi_number_text(s->text, number))
+						: bfi_wants_number(f) && bfi_number_text(s->text, number)))
+		return refuse(c, f, s->shown, err);
+	bf_fill_begin(v, row, false);
+	return BF_OK;
+}
+
+static BfStatus
+put_numeric_text(const BfiMemberColumn *c, const Scalar *s, const BfField *f, BfVector *v,
+				 int32_t row, BfError *err)
 {
 	const char *modifier = strchr(f->doc, '(');
 	char number[BFI_SCALAR_BYTES];
@@ -199,8 +205,8 @@ put_numeric_text(const BfiMemberColumn *c, const Scalar *s, const BfField *f, Bf
 	if (!bfi_number_text(s->text, number) ||
 		(modifier != NULL &&
 		 !bfi_number_round(number, number_behind(modifier), number_behind(strchr(modifier, ',')))))
-		return refuse(c, f, s->shown, err);
-	return keep_text(c, number, out, err);
+		return put_misfit(c, s, f, v, row, err);
+	return keep_text(c, number, &v->data.view[row], err);
 }
 
 /* The server reads a number without a unit as seconds, which producers rarely mean. */
@@ -219,8 +225,14 @@ static BfStatus
 put_scalar(const BfiMemberColumn *c, const Scalar *s, const BfField *f, BfVector *v, int32_t row,
 		   BfError *err)
 {
-	BfiTimeRules times = {s->unit, c->zones, wants_time(f) && f->doc != NULL ? *f->doc - '0' : 6,
-						  c->member->for_lake, c->member->date_order};
+	BfiTimeRules times = {s->unit,
+						  c->zones,
+						  wants_time(f) && f->doc != NULL ? *f->doc - '0' : 6,
+						  c->member->for_lake,
+						  c->member->date_order,
+						  c->member->clock,
+						  c->member->converts_offsets,
+						  s->source};
 	uint8_t *room = NULL;
 
 	BF_ASSERT(s->text.ptr != NULL);
@@ -229,14 +241,14 @@ put_scalar(const BfiMemberColumn *c, const Scalar *s, const BfField *f, BfVector
 		v->data.view[row] = s->text;
 		if (wants_interval(f))
 			return put_interval(c, s, f, &v->data.view[row], err);
-		return is_numeric_text(f) ? put_numeric_text(c, s, f, &v->data.view[row], err) : BF_OK;
+		return is_numeric_text(f) ? put_numeric_text(c, s, f, v, row, err) : BF_OK;
 	}
 	if (v->storage == BF_STORE_VIEW)
 		BF_NEW_RAW(c->source->of_batch, room, s->text.len, err);
 	if (!bfi_value_scalar(s->text, s->quoted, times, room, v, row))
 	{
 		if (c->zones->failure.code == BF_OK)
-			return refuse(c, f, s->shown, err);
+			return put_misfit(c, s, f, v, row, err);
 		*err = c->zones->failure;
 		return err->code;
 	}
@@ -301,6 +313,18 @@ take_unit(BfiPlace p, const BfField *f, Scalar *s, BfError *err)
 							   : "Declare the column as interval or bigint.");
 }
 
+/* Connect's own Timestamp is also used for times without a zone, so it says nothing. */
+static BfKind
+source_kind(BfiPlace p)
+{
+	const BfKind kind = bfi_connect_logical(p).kind;
+
+	if (kind != BF_KIND_NULL)
+		return kind == BF_KIND_DATE || kind == BF_KIND_TIMESTAMP ? kind : BF_KIND_NULL;
+	return bfi_type_of(p) != NULL && p.document->is_avro ? bf_avro_time_kind(bfi_type_of(p))
+														 : BF_KIND_NULL;
+}
+
 static BfStatus
 put_leaf(const BfiMemberColumn *c, BfiPlace p, const BfField *f, BfVector *v, int32_t row,
 		 BfError *err)
@@ -308,7 +332,8 @@ put_leaf(const BfiMemberColumn *c, BfiPlace p, const BfField *f, BfVector *v, in
 	int32_t scale = 0;
 	const BfJsonNode *decimal = bfi_wants_number(f) ? base64_decimal(c, p, &scale) : NULL;
 	const BfJsonNode *n = decimal != NULL ? decimal : p.node;
-	Scalar s = {n->text, n->kind == BF_JSON_STRING, c->member->unit, p.node->text};
+	Scalar s = {n->text, n->kind == BF_JSON_STRING, c->member->unit, p.node->text,
+				wants_time(f) ? source_kind(p) : BF_KIND_NULL};
 	char number[BFI_SCALAR_BYTES];
 
 	if (s.quoted)
@@ -423,8 +448,8 @@ bfi_column_put(const BfiMemberColumn *c, int32_t row, BfError *err)
 		bf_fill_begin(c->vector, row, s->text.ptr != NULL);
 		if (s->text.ptr == NULL)
 			return BF_OK;
-		return put_scalar(c, &(Scalar){s->text, true, c->member->unit, s->text}, c->field,
-						  c->vector, row, err);
+		return put_scalar(c, &(Scalar){s->text, true, c->member->unit, s->text, BF_KIND_NULL},
+						  c->field, c->vector, row, err);
 	}
 	s->search.row_first = c->member->in_row;
 	BF_TRY(bfi_path_find(s, &c->path, &p, err));

@@ -278,8 +278,9 @@ bfi_interval_text(BfView number, BfTimeUnit unit, char out[BFI_SCALAR_BYTES])
 
 /* Without a unit, numbers are days for a date, else milliseconds, as Kafka Connect writes them. */
 static bool
-time_of_number(const char *s, BfKind kind, BfTimeUnit unit, bf_i128 *out)
+time_of_number(const char *s, BfKind kind, BfiTimeRules times, bf_i128 *out)
 {
+	const BfTimeUnit unit = times.unit;
 	bool days = unit == BF_UNIT_DAYS || (unit == BF_UNIT_NONE && kind == BF_KIND_DATE);
 
 	if (!scaled(s, 18, days ? 0 : unit_decimals[unit], days ? REFUSE : DOWNWARD, out))
@@ -289,8 +290,7 @@ time_of_number(const char *s, BfKind kind, BfTimeUnit unit, bf_i128 *out)
 		return !days && *out >= 0 && *out <= MICROS_PER_DAY;
 	if (*out < DAY_FIRST * MICROS_PER_DAY || *out >= (DAY_LAST + 1) * MICROS_PER_DAY)
 		return false;
-	if (kind == BF_KIND_DATE)
-		*out = *out / MICROS_PER_DAY - (*out % MICROS_PER_DAY < 0);
+	*out = bfi_time_convert((int64_t) *out, kind, times);
 	return true;
 }
 
@@ -305,14 +305,14 @@ temporal(BfView text, bool quoted, BfKind kind, BfiTimeRules times, bf_i128 *out
 	if (!quoted || times.unit != BF_UNIT_NONE)
 	{
 		if (bfi_number_text(text, s))
-			return time_of_number(s, kind, times.unit, out);
+			return time_of_number(s, kind, times, out);
 		if (!quoted)
 			return false;
 	}
 	if (!plain_text(text, s))
 		return false;
 	if (strlen(s) == 13 && bf_ascii_number(s, 13, INT64_MAX, &t) == 13)
-		return time_of_number(s, kind, BF_UNIT_MS, out);
+		return time_of_number(s, kind, (BfiTimeRules){.unit = BF_UNIT_MS}, out);
 	if (!bfi_time_parse(s, kind, times, &t))
 		return false;
 	*out = t;
@@ -331,6 +331,16 @@ round_time(BfKind kind, BfiTimeRules times, bf_i128 *micros)
 		*micros = (*micros - zero + (*micros < zero ? -step : step) / 2) / step * step + zero;
 	}
 	return kind != BF_KIND_TIME || !times.for_lake || *micros < MICROS_PER_DAY;
+}
+
+/* It is tried last, since -2147472692 is also a time in milliseconds. */
+static bool
+infinity(BfView text, BfKind kind, BfiTimeRules times, bf_i128 *out)
+{
+	const int sign = kind == BF_KIND_TIME || times.for_lake ? 0 : bfi_time_infinity(text);
+
+	*out = sign * (bf_i128) (kind == BF_KIND_DATE ? INT32_MAX : INT64_MAX);
+	return sign != 0;
 }
 
 /* Perhaps in braces, and with a hyphen behind any group of four digits. */
@@ -447,8 +457,9 @@ bfi_value_scalar(BfView text, bool quoted, BfiTimeRules times, uint8_t *room, Bf
 		case BF_KIND_TIME:
 		case BF_KIND_TIMESTAMP:
 		case BF_KIND_TIMESTAMPTZ:
-			ok = temporal(text, quoted, v->type.kind, times, &n) &&
-				 round_time(v->type.kind, times, &n);
+			ok = temporal(text, quoted, v->type.kind, times, &n)
+					 ? round_time(v->type.kind, times, &n)
+					 : infinity(text, v->type.kind, times, &n);
 			break;
 		default: ok = false;
 	}

@@ -9,9 +9,12 @@
  *
  * A date of three numbers with the year last counts only if day and month cannot be swapped, or if
  * their order is given. The server's own parser is not used, because decoders run on threads.
- * Digits beyond microseconds are cut off.
+ * Digits beyond microseconds are rounded, as by the server. If a schema has made the text of
+ * nanoseconds, they are cut off, as in Parquet.
  */
 #include "read/value/internal.h"
+
+#include <math.h>
 
 #include "base/ascii.h"
 #include "base/civil.h"
@@ -25,6 +28,7 @@ typedef struct Moment
 {
 	int64_t year, month, day; /* year 0: it is still to come */
 	BfDateOrder order;
+	bool cuts_digits;
 	bool has_time;
 	bool has_zone;
 	int64_t micros;		 /* since midnight */
@@ -198,6 +202,22 @@ take_date(const char **s, Moment *m)
 		   take_separator(s) && (count_digits(*s) != 4 || take_year(s, m));
 }
 
+/* In microseconds. A tie goes as it does in the server, which rounds a double. */
+static int64_t
+take_fraction(const char **s, const Moment *m)
+{
+	const int64_t unit_max = m->cuts_digits ? MICROS : MICROS * 1000000000;
+	int64_t digits = 0, unit = 1;
+
+	for (; bf_ascii_digit(**s); ++*s)
+		if (unit < unit_max)
+		{
+			digits = digits * 10 + (**s - '0');
+			unit *= 10;
+		}
+	return (int64_t) rint((double) digits / (double) unit * (double) MICROS);
+}
+
 /* The end of the day, 24:00, and leap seconds are taken. */
 static bool
 take_time(const char **s, Moment *m)
@@ -213,8 +233,7 @@ take_time(const char **s, Moment *m)
 				  (skip(s, ":") && !take_one_or_two(s, 60, &seconds)))
 		return false;
 	if (skip(s, ".") || (**s == ',' && bf_ascii_digit((*s)[1]) && skip(s, ",")))
-		for (int64_t unit = MICROS / 10; bf_ascii_digit(**s); unit /= 10)
-			fraction += (*(*s)++ - '0') * unit;
+		fraction = take_fraction(s, m);
 	skip_blanks(s);
 	pm = take_word(s, "pm");
 	if (pm || take_word(s, "am"))
@@ -340,30 +359,78 @@ bfi_time_kind(const char *text, BfDateOrder order)
 	return m.has_zone ? BF_KIND_TIMESTAMPTZ : m.has_time ? BF_KIND_TIMESTAMP : BF_KIND_DATE;
 }
 
-/* As in PostgreSQL, a date ignores the time and zone behind it, and a time its date and zone. */
+int
+bfi_time_infinity(BfView text)
+{
+	/* Debezium takes the numbers over from PostgreSQL's JDBC driver. */
+	static const struct
+	{
+		const char *text;
+		int sign;
+	} spellings[] = {{"infinity", 1},	 {"+infinity", 1},
+					 {"-infinity", -1},	 {"9223372036825200000", 1},
+					 {"-2147472692", 1}, {"-9223372036832400000", -1},
+					 {"-2147472691", -1}};
+
+	for (; text.len > 0 && bf_ascii_space(*text.ptr); text.len--)
+		text.ptr++;
+	while (text.len > 0 && bf_ascii_space(text.ptr[text.len - 1]))
+		text.len--;
+	for (int i = 0; i < COUNT(spellings); i++)
+		if (text.len == strlen(spellings[i].text) &&
+			bf_ascii_same_bytes((const char *) text.ptr, spellings[i].text, text.len))
+			return spellings[i].sign;
+	return 0;
+}
+
+int64_t
+bfi_time_convert(int64_t micros, BfKind kind, BfiTimeRules rules)
+{
+	if (kind == BF_KIND_TIMESTAMPTZ)
+		return rules.source == BF_KIND_DATE || rules.source == BF_KIND_TIMESTAMP
+				   ? bf_clock_to_utc(rules.clock, micros)
+				   : micros;
+	if (rules.source == BF_KIND_TIMESTAMPTZ)
+		micros = bf_clock_to_local(rules.clock, micros);
+	return kind == BF_KIND_DATE	  ? bf_floor_div(micros, MICROS_PER_DAY)
+		   : kind == BF_KIND_TIME ? bf_floor_mod(micros, MICROS_PER_DAY)
+								  : micros;
+}
+
+/* As in PostgreSQL, a column ignores the parts of a text that its type lacks, also the zone. */
 bool
 bfi_time_parse(const char *text, BfKind kind, BfiTimeRules rules, int64_t *out)
 {
-	Moment m = {.zones = rules.zones, .order = rules.order};
+	const Moment empty = {
+		.zones = rules.zones, .order = rules.order, .cuts_digits = rules.source != BF_KIND_NULL};
+	const bool is_instant = rules.source == BF_KIND_TIMESTAMPTZ;
+	Moment m = empty;
 	int64_t days = 0;
 
-	if (kind == BF_KIND_TIME)
+	if (kind == BF_KIND_TIME && !is_instant)
 	{
 		const char *s = text + (*text == 't');
 
 		if (!take_time(&s, &m) || !take_zone(&s, &m) || *s != '\0')
 		{
-			m = (Moment){.zones = rules.zones, .order = rules.order};
+			m = empty;
 			if (!take_timestamp(text, &m, &days))
 				return false;
 		}
 		*out = m.micros;
 		return m.has_time;
 	}
-	if (strcmp(text, "epoch") != 0 && !take_timestamp(text, &m, &days))
+	if (strcmp(text, "epoch") == 0)
+		m.has_zone = true;
+	else if (!take_timestamp(text, &m, &days))
 		return false;
+	*out = kind == BF_KIND_DATE && !is_instant ? days : days * MICROS_PER_DAY + m.micros;
+	if (kind != BF_KIND_TIMESTAMPTZ && !is_instant &&
+		!(kind == BF_KIND_TIMESTAMP && rules.converts_offsets))
+		return true;
 	if (m.zone != NULL)
 		m.zone_s = bfi_zone_offset(m.zone, days * BF_SECONDS_PER_DAY + m.micros / MICROS);
-	*out = kind == BF_KIND_DATE ? days : days * MICROS_PER_DAY + m.micros - m.zone_s * MICROS;
+	rules.source = m.has_zone ? BF_KIND_TIMESTAMPTZ : BF_KIND_TIMESTAMP;
+	*out = bfi_time_convert(*out - m.zone_s * MICROS, kind, rules);
 	return true;
 }

@@ -22,6 +22,7 @@
 
 #include "pg/catalog/option/removed.h"
 #include "pg/ddl/options/table_options.h"
+#include "pg/ddl/tables/infer.h"
 #include "pg/scan/source/old_location.h"
 #include "pg/server/attempt.h"
 #include "pg/server/encoding.h"
@@ -246,6 +247,15 @@ bifang_old_options_mark(const char *release)
 				set_option(relid, "compatibility", release);
 }
 
+static void
+keep_time_zone(Oid relid)
+{
+	BifangOptions o = {.relid = relid};
+
+	if (bifang_attempt(read_options, &o) == NULL)
+		bifang_keep_old_times(&o, set_option);
+}
+
 List *
 bifang_old_options_convert(void)
 {
@@ -258,6 +268,7 @@ bifang_old_options_convert(void)
 		bifang_foreach_oid (relid, bifang_foreign_tables(serverid))
 		{
 			CHECK_FOR_INTERRUPTS();
+			keep_time_zone(relid);
 			if (convert_table(relid, release, OF_UPDATE) == BIFANG_RELEASE_0_2)
 				of_0_2 = lappend_oid(of_0_2, relid);
 		}

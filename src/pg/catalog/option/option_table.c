@@ -149,6 +149,27 @@ check_age(const BfOption *d, const char *value)
 								AGE_YEARS_MAX)));
 }
 
+/* The setting TimeZone takes a bare number for hours to the east, and a zone's name to the west. */
+static pg_tz *
+zone_named(const char *name)
+{
+	pg_tz *zone = name[strspn(name, "0123456789.+- ")] != '\0' ? pg_tzset(name) : NULL;
+
+	if (zone == NULL || !pg_tz_acceptable(zone))
+		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
+						errmsg("invalid value for option \"time_zone\": \"%s\"", name),
+						errhint("Write a name from pg_timezone_names, such as 'Europe/Paris'.")));
+	return zone;
+}
+
+pg_tz *
+bifang_options_zone(const BifangOptions *o)
+{
+	if (!bf_table_format_converts(&o->format->facts))
+		return NULL;
+	return zone_named(o->time_zone != NULL ? o->time_zone : BIFANG_OLD_TIME_ZONE);
+}
+
 /* A format's word has its number. Palloc'd. */
 static const BfOptionWord *
 format_words(void)
@@ -237,6 +258,8 @@ check(const BfOption *d, const char *value)
 	else if (d->type->rest == BF_REST_TIME)
 		DirectFunctionCall3(timestamptz_in, CStringGetDatum(value), ObjectIdGetDatum(InvalidOid),
 							Int32GetDatum(-1));
+	else if (d->type->rest == BF_REST_ZONE)
+		(void) zone_named(value);
 	else if (d->type->rest == BF_REST_AGE)
 		check_age(d, value);
 	else if (d->type->rest == BF_REST_GOOGLE_KEY)

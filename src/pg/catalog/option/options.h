@@ -157,4 +157,9 @@ extern void bifang_option_defaults(int places, void *out);
  * Pointers go to the list's own strings, or are palloc'd. */
 extern void bifang_option_take(List *options, BfOptionPlace place, void *io);
 
+/* The zone of a table from before the option time_zone. */
+#define BIFANG_OLD_TIME_ZONE "UTC"
+/* Returns the zone of the option time_zone, or NULL if the table's format lacks the option. */
+extern struct pg_tz *bifang_options_zone(const BifangOptions *o);
+
 #endif

@@ -85,7 +85,7 @@ converts_literal(Oid from, Oid to, bool by_option)
 
 	if (from == to || (!by_option && !bifang_type_is_literal(from) && !bifang_type_is_literal(to)))
 		return false;
-	return bifang_literal_needs(to) != BIFANG_LITERAL_STYLES ||
+	return (bifang_literal_needs(to) & ~BIFANG_LITERAL_ZONE) != BIFANG_LITERAL_STYLES ||
 		   find_coercion_pathway(to, from, COERCION_EXPLICIT, &function) == COERCION_PATH_FUNC;
 }
 

@@ -445,10 +445,14 @@ bifang_bind_new(Oid relid)
 	if (bifang_owns_lake_table(relid) && !(creates && bifang_options_own(&o)))
 		bifang_check_new_owner(relid);
 	if (is_dumped)
+	{
+		bifang_keep_old_times(&o, bifang_set_table_option);
 		return;
+	}
 	if (!o.format->lake || o.location != NULL)
 	{
 		bifang_infer_columns(&o);
+		bifang_infer_time_zone(&o);
 		return;
 	}
 	owns = o.managed && !o.remote_catalog &&

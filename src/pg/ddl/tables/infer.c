@@ -10,6 +10,7 @@
 #include "access/relation.h"
 #include "access/xact.h"
 #include "catalog/pg_inherits.h"
+#include "catalog/pg_type.h"
 #include "nodes/makefuncs.h"
 #include "parser/parser.h"
 #include "tcop/utility.h"
@@ -17,6 +18,8 @@
 #include "utils/memutils.h"
 #include "utils/rel.h"
 
+#include "pg/convert/clock.h"
+#include "pg/convert/literal.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/scan/read/import.h"
 #include "pg/scan/read/kind.h"
@@ -107,4 +110,66 @@ bifang_infer_columns(const BifangOptions *o)
 		infer(unconstify(BifangOptions *, o));
 	else if (bifang_format_takes(o->format, BF_OPTIONS_TEXT) && o->inferred_options == NULL)
 		(void) bifang_attempt(infer, unconstify(BifangOptions *, o));
+}
+
+static bool
+lacks_zone(const BifangOptions *o)
+{
+	return bf_table_format_converts(&o->format->facts) && o->time_zone == NULL;
+}
+
+static bool
+depends_on_zone(Oid typid)
+{
+	return (bifang_literal_needs(typid) & BIFANG_LITERAL_ZONE) != 0;
+}
+
+static bool
+may_be_timestamp(Oid typid)
+{
+	const Oid element = get_base_element_type(typid);
+
+	typid = getBaseType(OidIsValid(element) ? element : typid);
+	return typid == TIMESTAMPOID || (type_is_rowtype(typid) && depends_on_zone(typid));
+}
+
+static bool
+has_column(Oid relid, bool (*is_wanted)(Oid typid))
+{
+	Relation rel = relation_open(relid, AccessShareLock);
+	bool found = false;
+
+	for (int i = 0; i < RelationGetNumberOfAttributes(rel); i++)
+		found |= !TupleDescAttr(RelationGetDescr(rel), i)->attisdropped &&
+				 is_wanted(TupleDescAttr(RelationGetDescr(rel), i)->atttypid);
+	relation_close(rel, NoLock);
+	return found;
+}
+
+/* A record's own timestamp is in nearly every table of a topic, and has its zone. */
+void
+bifang_infer_time_zone(const BifangOptions *o)
+{
+	const char *name = pg_get_timezone_name(session_timezone);
+
+	if (!lacks_zone(o))
+		return;
+	bifang_set_table_option(o->relid, "time_zone", name);
+	if (!bifang_zone_is_utc(session_timezone) &&
+		(!o->format->values || o->value != BF_VALUES_BYTES) &&
+		has_column(o->relid, depends_on_zone))
+		ereport(NOTICE, (errmsg("table \"%s\" gets the option time_zone '%s'",
+								get_rel_name(o->relid), name)));
+}
+
+void
+bifang_keep_old_times(const BifangOptions *o,
+					  void (*set)(Oid relid, const char *name, const char *value))
+{
+	if (!lacks_zone(o))
+		return;
+	set(o->relid, "time_zone", BIFANG_OLD_TIME_ZONE);
+	if ((o->format->values || bifang_format_takes(o->format, BF_OPTIONS_TEXT)) &&
+		has_column(o->relid, may_be_timestamp))
+		set(o->relid, "convert_offsets", "true");
 }

@@ -14,5 +14,11 @@
  * options.
  */
 extern void bifang_infer_columns(const BifangOptions *o);
+/* Gives a new table over plain files or records the session's zone, unless it has the option
+ * time_zone. A notice says so if that matters to a column. */
+extern void bifang_infer_time_zone(const BifangOptions *o);
+/* Gives such a table from before that option the options with which its times stay the same. */
+extern void bifang_keep_old_times(const BifangOptions *o,
+								  void (*set)(Oid relid, const char *name, const char *value));
 
 #endif

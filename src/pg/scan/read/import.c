@@ -10,6 +10,7 @@
 #include "foreign/foreign.h"
 #include "mb/pg_wchar.h"
 #include "nodes/makefuncs.h"
+#include "pgtime.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 
@@ -353,6 +354,11 @@ void
 bifang_import_end(BifangImport *im)
 {
 	Assert(im->table != NULL && im->has_options);
+	if (bf_table_format_converts(&im->options.format->facts))
+		bifang_import_option(im, "time_zone",
+							 im->options.time_zone != NULL
+								 ? im->options.time_zone
+								 : pg_get_timezone_name(session_timezone));
 	if (im->options.format != im->server_format)
 		bifang_import_option(im, "format", im->options.format->name);
 	if (im->options.location_map != im->server_map)

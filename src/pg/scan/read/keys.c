@@ -47,7 +47,7 @@ bifang_scan_pred(BifangScan *s, BfArena *a)
 	{
 		BifangPushColumn c;
 
-		if (!bifang_scan_push_column(s, k->attnum, &c))
+		if (!bifang_scan_push_column(s, k->attnum, &c) || c.slack_us != 0)
 			continue;
 		if (k->values != NULL)
 			pred = bf_pred_pair(&m, BF_PRED_AND, pred,

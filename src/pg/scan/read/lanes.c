@@ -10,6 +10,7 @@
 #include "catalog/pg_type.h"
 #include "datatype/timestamp.h"
 #include "mb/pg_wchar.h"
+#include "utils/date.h"
 #include "utils/memutils.h"
 
 #include "pg/server/settings.h"
@@ -116,8 +117,11 @@ bifang_lane_rule(const BifangColumn *c)
 	if (form.type == JSONOID && GetDatabaseEncoding() == PG_UTF8)
 		rule =
 			(BfFeedRule){KIND(STRING) | KIND(JSON), .bytes = BF_FEED_JSON, .kind = BF_LANE_BYTES};
-	if (c->vector < 0 || c->typid != form.type || c->is_literal)
+	if (c->vector < 0 || c->typid != form.type || c->is_literal || c->rounds_time)
 		rule.kinds = 0;
+	/* The greatest number is an infinity, which takes the conversion. */
+	if (c->zone != NULL && (form.type == TIMESTAMPOID || form.type == TIMESTAMPTZOID))
+		rule.high = PG_INT64_MAX + rule.plus - 1;
 	if (rule.bytes == BF_FEED_UTF8 && GetDatabaseEncoding() != PG_UTF8)
 		rule.bytes = BF_FEED_ASCII;
 	rule.vector = c->vector;
@@ -155,6 +159,9 @@ bifang_lane_value(const BifangForm *form, int64 value, BfType type, BfValue *out
 {
 	BfFeedRule rule = bifang_lane_rule_of_form(form);
 
+	/* A file's -infinity is no such distance from 1970. */
+	if (form->type == DATEOID && DATE_IS_NOBEGIN(value))
+		return false;
 	return bf_feed_stored_value(&rule, value, type, out);
 }
 

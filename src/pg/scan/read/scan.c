@@ -179,7 +179,7 @@ bifang_scan_work(BifangScan *s, Snapshot snapshot)
 	old = MemoryContextSwitchTo(s->cxt);
 	if (!s->cols.bound)
 		bifang_scan_bind_columns(s);
-	s->open.types = NULL;
+	s->open.fields = NULL;
 	s->pred.prune = bifang_prune_flags();
 	if (s->pred.push != NULL)
 		bifang_pushdown_eval(s->pred.push, s->explain);

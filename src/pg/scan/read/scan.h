@@ -51,10 +51,12 @@ typedef struct BifangColumn
 	int32 field_id;		/* 0 = by name */
 	bool is_literal;	/* by its option it is stored as text, which its type usually is not */
 	BifangSourceKind kind;
-	int32 number;	/* field or BfFact; after binding */
-	int32 vector;	/* number of the batch's vector; -1 for META */
-	BifangOut *out; /* NULL for META, and before the first unit */
-	BfType out_type;
+	int32 number;			  /* field or BfFact; after binding */
+	int32 vector;			  /* number of the batch's vector; -1 for META */
+	BifangOut *out;			  /* NULL for META, and before the first unit */
+	BfField out_field;		  /* what `out` reads, without its parts */
+	const pg_tz *zone;		  /* of plain files and records, as in BifangOutWhat */
+	bool rounds_time;		  /* its conversion does that; after binding */
 	BfMembers members;		  /* that are wanted of its values */
 	const BfMemberTree *tree; /* the same members, of a jsonb; NULL: it has no member lanes */
 	bool *places;	 /* for EXPLAIN, by node: was it in columns? Then again: was it only in text? */

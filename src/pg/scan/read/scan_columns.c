@@ -110,6 +110,7 @@ bifang_scan_init_column(BifangScan *s, BifangColumn *c, Form_pg_attribute att)
 	c->occurrence = co.occurrence;
 	c->field_id = co.field_id;
 	c->is_literal = co.lake_type == BF_LAKE_TYPE_LITERAL && bifang_type_has_own_field(c->typid);
+	c->zone = co.meta == BF_FACT_NONE ? bifang_options_zone(&s->options) : NULL;
 	c->vector = -1;
 	c->number = -1;
 	if (co.meta != BF_FACT_NONE)
@@ -263,6 +264,11 @@ bifang_scan_bind_columns(BifangScan *s)
 		if (s->work->kind->files != NULL && !s->estimate && !s->is_sample)
 			note_labels(s, c->typid);
 		c->vector = vector_for(s, c);
+		c->rounds_time =
+			c->zone != NULL && !bifang_format_takes(s->options.format, BF_OPTIONS_TEXT) &&
+			bifang_out_rounds_time(
+				c->kind == BIFANG_FROM_FIELD ? &s->work->schema->fields[c->number] : NULL, c->typid,
+				c->typmod);
 	}
 	if (s->work->kind->column != NULL)
 		s->cols.schema = bifang_scan_narrow_schema(s, s->work->schema);
@@ -278,9 +284,11 @@ set_conversion(BifangScan *s, BifangColumn *c, const BfField *field)
 	bool nested = bf_type_storage(field->type) == BF_STORE_NESTED;
 
 	Assert(c->vector >= 0 && s->open.reader != NULL);
-	if (c->out == NULL || !bf_type_equal(c->out_type, field->type) || (plain && nested))
+	if (c->out == NULL || !bf_type_equal(c->out_field.type, field->type) ||
+		!bf_meaning_equal(c->out_field.meaning, field->meaning) || (plain && nested))
 	{
-		BifangOutWhat what = {.field = field,
+		BifangOutWhat what = {.field = nested ? field : &c->out_field,
+							  .zone = c->zone,
 							  .typid = c->typid,
 							  .typmod = c->typmod,
 							  .column = c->name,
@@ -295,8 +303,8 @@ set_conversion(BifangScan *s, BifangColumn *c, const BfField *field)
 
 		bifang_out_free(c->out);
 		c->out = NULL;
+		c->out_field = (BfField){.type = field->type, .doc = field->doc, .meaning = field->meaning};
 		c->out = bifang_out_new(s->cxt, &what);
-		c->out_type = field->type;
 	}
 	bifang_out_begin(c->out, s->open.reader->name(s->open.reader));
 }
@@ -338,11 +346,30 @@ bifang_scan_column(const BifangScan *s, AttrNumber attnum)
 BifangPushColumn
 bifang_scan_push_policy(const BifangScan *s, const BifangColumn *c)
 {
+	int32 typmod = c->typmod;
+	const bool trims = c->zone != NULL && getBaseTypeAndTypmod(c->typid, &typmod) == VARCHAROID &&
+					   typmod >= VARHDRSZ;
+
 	return (BifangPushColumn){.loses = s->options.out_of_range == BF_RANGE_NULL ||
 									   s->options.invalid_text == BF_INVALID_TEXT_NULL,
 							  .changes = s->options.invalid_text == BF_INVALID_TEXT_REPLACE &&
 										 is_text(c->typid),
-							  .is_literal = c->is_literal};
+							  .is_literal = c->is_literal,
+							  .has_infinities = c->zone != NULL,
+							  .chars_max = trims ? typmod - VARHDRSZ : 0};
+}
+
+static bool
+push_field(const BifangColumn *c, const BfField *fields, int32 number, BifangPushColumn *out)
+{
+	int64 slack_us = 0;
+	const bool is_kept = c->zone == NULL || bifang_out_keeps_values(&fields[number], c->typid,
+																	c->typmod, c->zone, &slack_us);
+
+	out->field = number;
+	out->type = fields[number].type;
+	out->slack_us = slack_us;
+	return is_kept;
 }
 
 /* The column of a predicate in terms of the lake, for one file of a plain table or for all units.
@@ -358,19 +385,12 @@ bifang_scan_push_column(void *arg, AttrNumber attnum, BifangPushColumn *out)
 	*out = bifang_scan_push_policy(s, c);
 	switch (c->kind)
 	{
-		case BIFANG_FROM_FIELD:
-			out->field = c->number;
-			out->type = s->work->schema->fields[c->number].type;
-			return true;
+		case BIFANG_FROM_FIELD: return push_field(c, s->work->schema->fields, c->number, out);
 		case BIFANG_FROM_NAME:
-			if (s->open.types == NULL)
-				return false;
-			out->field = c->vector;
-			out->type = s->open.types[c->vector];
-			return true;
+			return s->open.fields != NULL && push_field(c, s->open.fields, c->vector, out);
 		case BIFANG_FROM_META: break;
 	}
-	if (s->open.types != NULL)
+	if (s->open.fields != NULL)
 		return false;
 	memset(out, 0, sizeof *out);
 	out->type = bf_fact_type((BfFact) c->number);

@@ -88,7 +88,7 @@ with_bound(BifangScan *s, BfPredMaker *m, const BfPred *pred, int32 n_fields)
 	BfRowBound *own;
 
 	if (b->attnum == 0 || s->again || !bifang_scan_push_column(s, b->attnum, &c) ||
-		c.field >= n_fields || c.loses)
+		c.field >= n_fields || c.loses || c.slack_us != 0)
 		return pred;
 	own = s->open.bound;
 	if (own == NULL)

@@ -73,7 +73,7 @@ typedef struct BifangScanOpen
 	BfScanUnit *unit;  /* NULL = none is open */
 	BfKept *kept;	   /* what earlier runs of the scan left of it; NULL: nothing is kept */
 	BfReader *reader;
-	const BfType *types; /* by name: of its vectors */
+	const BfField *fields; /* by name: of its vectors */
 	int32 lineage_vector;
 	BifangSource source;		   /* key 0: its rows have no ctid */
 	const BfSchema *schema;		   /* of its values: the table's, or by name one field per vector */

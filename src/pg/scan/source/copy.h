@@ -2,7 +2,7 @@
  * pg/scan/source/copy.h: the Parquet files of a COPY FROM, as a node of a plan.
  *
  * The node gives rows to the executor, or vectors to the engine. Both have the types and the type
- * modifiers of the table's columns, by assignment casts.
+ * modifiers of the table's columns, as in a foreign table with the session's time zone.
  */
 #ifndef BIFANG_PG_SCAN_SOURCE_COPY_H
 #define BIFANG_PG_SCAN_SOURCE_COPY_H

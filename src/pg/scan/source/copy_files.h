@@ -10,8 +10,7 @@
 typedef struct BifangCopyColumn
 {
 	BifangOut *out;
-	ExprState *cast; /* from the file's type, and to the type modifier; may be NULL */
-	Datum *values;	 /* of the rows that were converted last */
+	Datum *values; /* of the rows that were converted last */
 	bool *isnull;
 } BifangCopyColumn;
 
@@ -29,9 +28,10 @@ struct BifangCopyFiles
 	BfReader *reader;
 	BifangCopyColumn *columns;
 	/* For errors. */
-	int64 row;		/* from 1; 0: not known */
-	int64 last_row; /* above `row` if only a range of rows is known */
-	const char *column;
+	int64 row;						/* from 1; 0: not known */
+	int64 last_row;					/* above `row` if only a range of rows is known */
+	const BifangCopyColumn *column; /* that is being converted */
+	int64 batch_row;				/* the first row of its batch */
 };
 
 /* Closes the open file, and opens the next. Returns false if there is none. */
@@ -44,7 +44,7 @@ extern void bifang_copy_count(BifangCopyFiles *c, int64 n);
 extern int32 bifang_copy_fit(const BifangCopyFiles *c, int column, const BfBatch *batch,
 							 const BifangRowNumbers *rows);
 
-/* Sets the column's values. They stay until its next conversion, or a reset of c->econtext. */
+/* Sets the column's values. They stay until its next conversion. */
 extern void bifang_copy_convert(BifangCopyFiles *c, int column, const BfBatch *batch,
 								const BifangRowNumbers *rows);
 

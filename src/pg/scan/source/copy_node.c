@@ -53,7 +53,6 @@ next_slice(Rows *r)
 	r->slice.n = r->batch->n_rows - r->slice.first;
 	for (int i = 0; i < c->desc->natts; i++)
 		r->slice.n = bifang_copy_fit(c, i, r->batch, &r->slice);
-	ResetExprContext(c->econtext);
 	for (int i = 0; i < c->desc->natts; i++)
 		bifang_copy_convert(c, i, r->batch, &r->slice);
 	return true;
@@ -231,11 +230,13 @@ bifang_copy_supply(BifangCopyFiles *c, const List *fields, int32 n_lanes)
 	{
 		const BifangField *f = list_nth(fields, i);
 
-		bifang_lane_rules(&(BifangColumn){.typid = f->type, .typmod = f->typmod, .vector = i}, f,
-						  &s->rules[f->lane]);
-		/* Only these rules know their type modifier. */
-		if (f->typmod >= 0 && f->type != NUMERICOID && f->type != VARCHAROID)
-			s->rules[f->lane].kinds = 0;
+		bifang_lane_rules(
+			&(BifangColumn){.typid = f->type,
+							.typmod = f->typmod,
+							.vector = i,
+							.zone = session_timezone,
+							.rounds_time = bifang_out_rounds_time(NULL, f->type, f->typmod)},
+			f, &s->rules[f->lane]);
 	}
 	return &s->core;
 }

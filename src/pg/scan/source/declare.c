@@ -46,6 +46,7 @@ pass_options(BifangImport *im, const BifangOptions *o)
 		has_key_framing |= strcmp(option->defname, "key_framing") == 0;
 		if (strncmp(option->defname, "value", strlen("value")) == 0 ||
 			strncmp(option->defname, "key", strlen("key")) == 0 ||
+			strcmp(option->defname, "convert_offsets") == 0 ||
 			strncmp(option->defname, "bad_", strlen("bad_")) == 0)
 			bifang_import_option(im, option->defname, defGetString(option));
 	}

@@ -14,6 +14,8 @@
 
 #include "access/sysattr.h"
 #include "access/table.h"
+#include "access/transam.h"
+#include "access/xact.h"
 #include "catalog/pg_type.h"
 #include "executor/executor.h"
 #include "nodes/makefuncs.h"
@@ -27,11 +29,13 @@
 #include "pg/convert/out.h"
 #include "pg/convert/typemap.h"
 #include "pg/scan/read/state.h"
+#include "pg/server/attempt.h"
 #include "pg/server/authors.h"
 #include "pg/server/columns.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/version.h"
 #include "pg/table/binding.h"
 #include "vec/fields.h"
 
@@ -42,7 +46,8 @@ typedef struct Column
 	int32 field;
 	int index; /* in the slot */
 	bool not_null;
-	bool is_variant; /* in the table that is fed */
+	bool is_variant;	 /* in the table that is fed */
+	bool needs_rollback; /* its errors can be caught only in a subtransaction */
 } Column;
 
 typedef struct Check
@@ -84,6 +89,13 @@ note_origin(void *arg)
 		(inmost->callback == bifang_out_context && inmost->previous->callback == note_origin);
 }
 
+static bool
+is_of_bad_data(int code)
+{
+	return ERRCODE_TO_CATEGORY(code) == ERRCODE_DATA_EXCEPTION ||
+		   ERRCODE_TO_CATEGORY(code) == ERRCODE_INTEGRITY_CONSTRAINT_VIOLATION;
+}
+
 /* Returns the error of bad data that ended the work, in the row's memory, or NULL. */
 static ErrorData *
 try_work(Checker *checker, void (*work)(Checker *checker))
@@ -100,10 +112,7 @@ try_work(Checker *checker, void (*work)(Checker *checker))
 	}
 	PG_CATCH();
 	{
-		int category = ERRCODE_TO_CATEGORY(geterrcode());
-
-		if (!checker->can_catch || (category != ERRCODE_DATA_EXCEPTION &&
-									category != ERRCODE_INTEGRITY_CONSTRAINT_VIOLATION))
+		if (!checker->can_catch || !is_of_bad_data(geterrcode()))
 			PG_RE_THROW();
 		MemoryContextSwitchTo(checker->econtext->ecxt_per_tuple_memory);
 		error = CopyErrorData();
@@ -153,12 +162,37 @@ convert_value(Checker *checker)
 				 errmsg("column \"%s\" cannot store this document as a variant", c->what.column)));
 }
 
+static void
+convert_in_subtransaction(void *checker)
+{
+	convert_value(checker);
+}
+
+/* Before PostgreSQL 17, a parallel scan cannot start a subtransaction, so the error ends it. */
+static const ErrorData *
+try_value(Checker *checker)
+{
+	ErrorData *error;
+
+	if (!checker->column->needs_rollback)
+		return try_work(checker, convert_value);
+	if (IsInParallelMode() && !BIFANG_HAS_PARALLEL_SUBTRANSACTIONS)
+	{
+		convert_value(checker);
+		return NULL;
+	}
+	error = bifang_attempt(convert_in_subtransaction, checker);
+	if (error != NULL && !is_of_bad_data(error->sqlerrcode))
+		ReThrowError(error);
+	return error;
+}
+
 /* A reason quotes no value, since the role may not have the right to all columns. */
 static void
 check_column(Checker *checker, BfError *err)
 {
 	Column *c = checker->column;
-	const ErrorData *error = try_work(checker, convert_value);
+	const ErrorData *error = try_value(checker);
 	bool is_null = error != NULL && error->sqlerrcode == ERRCODE_NOT_NULL_VIOLATION;
 
 	if (error == NULL)
@@ -333,6 +367,26 @@ feeds_variant(const BifangScan *s, Form_pg_attribute att)
 	return is_variant;
 }
 
+static Column *
+add_column(Checker *checker, const BifangScan *s, Form_pg_attribute att, const BfField *f,
+		   int32 field)
+{
+	Column *c = BIFANG_NEW(Column,
+						   .what = {.field = f,
+									.typid = att->atttypid,
+									.typmod = att->atttypmod,
+									.column = NameStr(att->attname),
+									.invalid_text = s->options.invalid_text,
+									.out_of_range = s->options.out_of_range,
+									.chooser = bifang_type_chooser(s->options.relid, att->atttypid),
+									.hide_values = !checker->ingesting,
+									.zone = bifang_options_zone(&s->options)},
+						   .field = field, .index = att->attnum - 1);
+
+	checker->columns = lappend(checker->columns, c);
+	return c;
+}
+
 static void
 add_columns(Checker *checker, const BifangScan *s, TupleDesc desc, bool whole_rows)
 {
@@ -363,20 +417,73 @@ add_columns(Checker *checker, const BifangScan *s, TupleDesc desc, bool whole_ro
 			  bms_is_member(att->attnum - FirstLowInvalidHeapAttributeNumber, read)) ||
 			!bifang_out_can_read(f, att->atttypid, att->atttypmod))
 			continue;
-		c = BIFANG_NEW(Column,
-					   .what = {.field = f,
-								.typid = att->atttypid,
-								.typmod = att->atttypmod,
-								.column = NameStr(att->attname),
-								.invalid_text = s->options.invalid_text,
-								.out_of_range = s->options.out_of_range,
-								.chooser = bifang_type_chooser(s->options.relid, att->atttypid),
-								.hide_values = !checker->ingesting},
-					   .field = field, .index = i, .not_null = not_null, .is_variant = is_variant);
-		checker->columns = lappend(checker->columns, c);
+		c = add_column(checker, s, att, f, field);
+		c->not_null = not_null;
+		c->is_variant = is_variant;
 		wants[field] = true;
 	}
 	checker->calls.wants = wants;
+}
+
+/* In the current context. */
+static Checker *
+new_checker(const BifangScan *s, const BfValueSpec *spec, bool ingesting)
+{
+	Relation rel = table_open(s->options.relid, AccessShareLock);
+	TupleDesc desc = CreateTupleDescCopyConstr(RelationGetDescr(rel));
+	Checker *checker =
+		BIFANG_NEW(Checker, .calls.value = check_value, .spec = spec, .cxt = s->open.cxt,
+				   .table = pstrdup(RelationGetRelationName(rel)), .unit = s->open.unit->path,
+				   .ingesting = ingesting, .econtext = CreateStandaloneExprContext());
+
+	table_close(rel, NoLock);
+	checker->econtext->ecxt_scantuple =
+		ExecStoreAllNullTuple(MakeSingleTupleTableSlot(desc, &TTSOpsVirtual));
+	return checker;
+}
+
+static TupleDesc
+columns_of(const Checker *checker)
+{
+	return checker->econtext->ecxt_scantuple->tts_tupleDescriptor;
+}
+
+/* The input function of a composite type, or of an extension's type, may hold resources. */
+static bool
+needs_rollback(Oid typid)
+{
+	typid = getBaseType(typid);
+	if (type_is_array(typid))
+		return needs_rollback(get_element_type(typid));
+	return type_is_rowtype(typid) || (typid >= FirstNormalObjectId && !type_is_enum(typid));
+}
+
+BfValueJudge *
+bifang_file_checks_new(const BifangScan *s, const BfFlatTable *table)
+{
+	MemoryContext old;
+	Checker *checker;
+	bool *wants;
+
+	if (s->options.bad_records == BF_BAD_ERROR)
+		return NULL;
+	old = MemoryContextSwitchTo(s->open.cxt);
+	checker = new_checker(s, BIFANG_NEW(BfValueSpec, .bad_records = s->options.bad_records), false);
+	checker->calls.wants = wants = palloc0((Size) table->n_columns * sizeof *wants);
+	for (int32 i = 0; i < table->n_columns; i++)
+	{
+		const BfField *f = &table->columns[i].field;
+		Form_pg_attribute att = TupleDescAttr(columns_of(checker), table->columns[i].number - 1);
+		const bool by_input = f->doc == bifang_out_by_input;
+
+		wants[i] = by_input || may_refuse(att->atttypid, att->atttypmod, true) ||
+				   bf_field_may_be_ragged(f);
+		if (wants[i])
+			add_column(checker, s, att, f, i)->needs_rollback =
+				by_input && needs_rollback(att->atttypid);
+	}
+	MemoryContextSwitchTo(old);
+	return checker->columns != NIL ? &checker->calls : NULL;
 }
 
 BfValueJudge *
@@ -385,8 +492,6 @@ bifang_record_checks_new(const BifangScan *s, const BfValueSpec *spec, bool inge
 	bool whole_rows = ingesting || spec->changes != NULL ||
 					  (s->options.feeds_parent && spec->bad_records != BF_BAD_ERROR);
 	MemoryContext old;
-	Relation rel;
-	TupleDesc desc;
 	Checker *checker;
 
 	if (spec->schema.n_fields == spec->reason_field ||
@@ -394,17 +499,9 @@ bifang_record_checks_new(const BifangScan *s, const BfValueSpec *spec, bool inge
 		  spec->bad_members == BF_BAD_MEMBER_NULL))
 		return NULL;
 	old = MemoryContextSwitchTo(s->open.cxt);
-	rel = table_open(s->options.relid, AccessShareLock);
-	desc = CreateTupleDescCopyConstr(RelationGetDescr(rel));
-	checker =
-		BIFANG_NEW(Checker, .calls = {.value = check_value, .row = whole_rows ? check_row : NULL},
-				   .spec = spec, .cxt = s->open.cxt, .table = pstrdup(RelationGetRelationName(rel)),
-				   .unit = s->open.unit->path, .ingesting = ingesting,
-				   .econtext = CreateStandaloneExprContext());
-	table_close(rel, NoLock);
-	checker->econtext->ecxt_scantuple =
-		ExecStoreAllNullTuple(MakeSingleTupleTableSlot(desc, &TTSOpsVirtual));
-	add_columns(checker, s, desc, whole_rows);
+	checker = new_checker(s, spec, ingesting);
+	checker->calls.row = whole_rows ? check_row : NULL;
+	add_columns(checker, s, columns_of(checker), whole_rows);
 	MemoryContextSwitchTo(old);
 	return checker->columns != NIL || checker->checks != NIL ? &checker->calls : NULL;
 }

@@ -53,5 +53,7 @@ extern void bifang_records_read(BifangScan *s, BfArena *a, BifangRecordsOpen ope
  */
 extern BfValueJudge *
 bifang_record_checks_new(const BifangScan *s, const BfValueSpec *spec, bool ingesting);
+/* The same for a CSV or JSON file, whose fields are the table's columns. */
+extern BfValueJudge *bifang_file_checks_new(const BifangScan *s, const BfFlatTable *table);
 
 #endif

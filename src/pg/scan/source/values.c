@@ -17,6 +17,7 @@
 
 #include "read/value/registry_cache.h"
 #include "options/members.h"
+#include "pg/convert/clock.h"
 #include "pg/convert/typemap.h"
 #include "pg/server/cache.h"
 #include "pg/server/columns.h"
@@ -160,6 +161,9 @@ add_members(BfValueSpec *spec, const BifangOptions *o, Relation rel)
 		m.in_base64 = co.base64_scale != NULL;
 		m.scale = m.in_base64 ? scale_of(co.base64_scale) : 0;
 		m.for_lake = o->feeds_parent;
+		m.clock = bifang_clock_of(bifang_options_zone(o));
+		m.converts_offsets = o->convert_offsets;
+		m.nulls_out_of_range = o->out_of_range == BF_RANGE_NULL;
 		m.may_quote = bifang_may_read_all_rows(att->attrelid, att->attnum);
 		spec->members[spec->schema.n_fields++] = m;
 	}

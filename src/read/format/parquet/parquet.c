@@ -3,6 +3,8 @@
  */
 #include "read/format/parquet/parquet.h"
 
+#include "read/format/parquet/meanings.h"
+#include "read/format/parquet/row_index.h"
 #include "read/readers/parquet_reader.h"
 #include "parquet/members.h"
 
@@ -44,12 +46,14 @@ static BfStatus
 read_schema(BfArena *a, BfFileRef ref, const BfFlatOptions *text, int32_t n_earlier,
 			BfFileSchema *out, BfError *err)
 {
+	const BfSchema *described;
 	BfParquetFile *file;
 
 	(void) text;
 	(void) n_earlier;
 	BF_TRY(bf_exec_parquet_open(a, ref, NULL, &file, err));
-	*out = (BfFileSchema){.schema = *bf_parquet_schema(file)};
+	BF_TRY(bf_parquet_describe(a, file, &described, err));
+	*out = (BfFileSchema){.schema = *described};
 	return BF_OK;
 }
 
@@ -96,14 +100,17 @@ find_column(BfArena *a, const BfOpenFile *f, const BfFileColumn *c, BfField *out
 			BfError *err)
 {
 	const bool is_first = c->occurrence == 1;
-	const int32_t column = is_first
-							   ? bf_fields_find(f->schema->fields, f->schema->n_fields, c->name)
-							   : find_occurrence(f->schema, c->name, c->occurrence);
+	const BfSchema *all = f->described;
+	const int32_t column = is_first ? bf_fields_find(all->fields, all->n_fields, c->name)
+									: find_occurrence(all, c->name, c->occurrence);
 
 	*found = column >= 0;
 	if (*found)
 	{
-		*out = f->schema->fields[column];
+		*out = all->fields[column];
+		/* The name must not find a column of the file in another letter case. */
+		if (out->meaning.kind == BF_MEANS_ROW_INDEX)
+			BF_TRY_PTR(a, out->name, bf_arena_printf(a, "%s/", c->name), err);
 		return is_first ? without_ids(a, out, err) : by_place(a, f->own, column, out, err);
 	}
 	/* With its own name, a column that matches several columns of the file stays an error. */
@@ -116,7 +123,7 @@ find_column(BfArena *a, const BfOpenFile *f, const BfFileColumn *c, BfField *out
 static bool
 means_null_key(const BfOpenFile *f)
 {
-	return strncmp(bf_parquet_created_by(f->own), "DuckDB", strlen("DuckDB")) == 0;
+	return bf_parquet_spells_null_key(f->own);
 }
 
 /* ---- reading ---- */
@@ -145,7 +152,7 @@ open_file(BfArena *a, BfOpenFile *f, BfError *err)
 
 	BF_TRY(bf_footer_open(f->access.footers, a, f->access.ref, f->access.io, &file, err));
 	describe(f, file);
-	return BF_OK;
+	return f->access.set != NULL ? bf_parquet_describe(a, file, &f->described, err) : BF_OK;
 }
 
 /* The rescan cache holds no member vectors, so it asks for the texts. */
@@ -180,6 +187,8 @@ read_file(BfArena *a, const BfOpenFile *f, const BfFileRead *r, BfReader **out, 
 	bf_parquet_verify_checksums(f->own, r->verify_checksums);
 	if (r->shared_pages != NULL)
 		bf_parquet_share_pages(f->own, r->shared_pages);
+	if (bf_row_index_is_read(r->projection))
+		return bf_row_index_reader(a, f->own, r, out, err);
 	if (r->kept != NULL)
 		return read_kept(a, f, r, out, err);
 	return bf_exec_parquet_reader_filtered(a, f->own, r->projection, r->constants, r->first_group,

@@ -175,6 +175,7 @@ read_file(BfArena *a, const BfOpenFile *f, const BfFileRead *r, BfReader **out, 
 	(void) a;
 	BF_TRY(settle_points(f, r, err));
 	bf_flat_count_in(f->own, r->flat_counters);
+	bf_flat_judge_by(f->own, r->judge);
 	return bf_flat_reader(f->own, r->projection, r->declared, r->piece, out, err);
 }
 

@@ -118,7 +118,7 @@ is(rows('change', q{op text, at timestamp, amount numeric(10,2), free numeric, b
 topic('far', '{"us": 157766400000000, "never": 253402300799000, "end": "infinity", "empty": ""}');
 like(messages(reading('far', 'us timestamp', $json)), qr/WARNING: .*after 2286.*"unit"/s, 'microseconds without a unit are not silent');
 is(messages(reading('far', q{us timestamp OPTIONS (unit 'us'), never timestamp}, $json)), q{}, 'but the year 9999 is');
-like(messages(reading('far', '"end" date', $json)), qr/HINT: .*are finite/, 'infinity');
+is(messages(reading('far', '"end" date', $json)), q{}, 'infinity is a date');
 unlike(messages(reading('far', 'empty int', $json)), qr/base64|^$/, 'an empty string is no decimal');
 like(messages(reading('far', 'us interval', $json)), qr/type interval.*HINT: .*"unit"/s, 'a number for an interval needs a unit');
 

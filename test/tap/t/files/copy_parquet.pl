@@ -21,7 +21,7 @@ for my $case (
 	[ "timestamp $late", 'timestamp(0)' ], [ "timestamptz $late", 'timestamptz(0)' ], [ q{time '10:00:00.7'}, 'time(0)' ], [ "ARRAY[timestamp $late]", 'timestamp(0)[]' ],
 	[ "timestamp $late", 'seconds' ], [ q{interval '-1 day 1.7 s'}, 'interval(0)' ], [ "timestamp $late", 'timestamptz' ], [ "timestamp $late", 'date' ],
 	[ '1.2345::numeric(9,4)', 'numeric(5,2)' ], [ '1.2345::numeric(9,4)', 'positive' ], [ '1.2345', 'numeric(5,2)' ], [ '-1::numeric(9,4)', 'positive' ],
-	[ '12345::numeric(9,4)', 'numeric(5,2)' ], [ '1.2345::numeric(9,4)', 'double precision' ], [ '1.5::numeric(9,4)', 'integer' ], [ '2.7::float8', 'bigint' ],
+	[ '12345::numeric(9,4)', 'numeric(5,2)' ], [ '1.2345::numeric(9,4)', 'double precision' ], [ '2::numeric(9,4)', 'integer' ], [ '3::float8', 'bigint' ],
 	[ '0.1234567890123456::float8', 'real' ], [ '0.1::float8 + 0.2', 'double precision' ], [ '7', 'text' ], [ 'true', 'text' ], [ '70000', 'smallint' ], [ '12::numeric', 'bigint' ], [ '1.5', 'double precision' ], [ 'ARRAY[1, NULL]', 'text[]' ],
 	[ q{'ab  '}, 'varchar(3)' ], [ q{'abcd'}, 'varchar(3)' ], [ q{'a'}, 'char(3)' ], [ q{E'\\\\N\t\n\r\\\\.'}, 'text' ], [ q{'\\x005c'::bytea}, 'bytea' ], [ 'NULL::int', 'text' ])
 {
@@ -42,7 +42,7 @@ is(sql("COPY (SELECT ARRAY['NULL', NULL] AS c) TO $file; CREATE TABLE lists (c t
 	'{"NULL",NULL}', 'nor does array_nulls');
 
 sql("COPY (SELECT CASE i WHEN 5000 THEN 'nope' ELSE '10.0.0.1' END AS ip FROM generate_series(1, 6000) i) TO $file; CREATE TABLE addresses (ip inet)");
-like((outcome($node, "COPY addresses FROM $file"))[2], qr/nope .* rows \s 4\d{3} \s to \s 6000/sx, 'a text that its type refuses is reported with its place');
+like((outcome($node, "COPY addresses FROM $file"))[2], qr/nope .* row \s 5000, \s column \s ip/sx, 'a text that its type refuses is reported with its place');
 
 # ---- rules, WHERE, views and row-level security
 

@@ -63,7 +63,7 @@ like(folder({ 'a' => "2,2.5\n", 'b' => $sale }, q{}), qr/\A[(]1,10[)]\n[(]2,2[.]
 # ---- names
 
 is(folder({ 'a.csv' => "Order ID\n1\n", 'b.csv' => "order_id\n2\n" }, q{}), "(1)\n(2)", 'names are merged as the scan matches them');
-is(folder({ 'a.json' => '{"Order ID":1,"id":1}', 'b.json' => '{"order_id":2,"_id":2}' }, q{}), "(1,1,)\n(2,,2)", 'also in JSON');
+like(folder({ 'a.json' => '{"Order ID":1,"id":1}', 'b.json' => '{"order_id":2,"_id":2}' }, q{}), qr/\A[(]1,1,[)]\n[(]2,,2[)]\n.*2\ columns\ are\ not\ in\ all\ files/x, 'also in JSON');
 like(folder({ 'a.csv' => "k,a_b\n1,1\n", 'b.csv' => "k,ab,a_b\n2,3,2\n" }, q{}), qr/\A[(]1,1,\d?[)]\n[(]2,2,3[)]\n/x, 'an exact name comes first');
 
 # ---- missing columns

@@ -12,12 +12,13 @@
 #include "pg/server/error.h"
 
 static BfField
-key_field(BfArena *a, const char *path, const BifangFileColumn *c, const BfHiveKey *key)
+key_field(BfArena *a, const BifangOptions *o, const char *path, const BifangFileColumn *c,
+		  const BfHiveKey *key)
 {
 	/* The name must not find a column of the file. */
 	BfField f = {.name = psprintf("%s/", key->directory)};
 
-	if (!bifang_hive_value(a, key, c->typid, c->typmod, &f.initial_default))
+	if (!bifang_hive_value(a, key, c->typid, c->typmod, bifang_options_zone(o), &f.initial_default))
 		ereport(
 			ERROR,
 			(errcode(ERRCODE_INVALID_TEXT_REPRESENTATION),
@@ -71,12 +72,14 @@ bifang_files_columns(BfArena *a, const BifangOptions *o, const BfOpenFile *file,
 		declared[i] = key != NULL ? -1 : c->is.declared;
 		if (key != NULL)
 		{
-			*f = key_field(a, path, c, key);
+			*f = key_field(a, o, path, c, key);
 			f->has_default &= !key->may_be_null || format->means_null_key == NULL ||
 							  !format->means_null_key(file);
 		}
 		else if (!found && file->needs_columns)
 			check_missing(o, path, &c->is);
+		else if (!format->is_text)
+			bifang_files_check_unit(file, c, f);
 	}
 	read->declared = declared;
 	return schema;

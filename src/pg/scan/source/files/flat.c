@@ -14,6 +14,7 @@
 #include "utils/typcache.h"
 
 #include "options/files.h"
+#include "pg/convert/clock.h"
 #include "pg/convert/typemap.h"
 #include "pg/scan/source/values.h"
 #include "pg/server/columns.h"
@@ -161,8 +162,12 @@ bifang_flat_declare(BifangFilesWork *work, const BifangOptions *o)
 		c->number = att->attnum;
 		c->occurrence = co.occurrence;
 		bf_options_flat_column(&co, c);
-		c->member = (BfValueMember){
-			.unit = co.unit, .may_quote = bifang_may_read_all_rows(att->attrelid, att->attnum)};
+		c->member =
+			(BfValueMember){.unit = co.unit,
+							.may_quote = bifang_may_read_all_rows(att->attrelid, att->attnum),
+							.clock = bifang_clock_of(bifang_options_zone(o)),
+							.converts_offsets = o->convert_offsets,
+							.nulls_out_of_range = o->out_of_range == BF_RANGE_NULL};
 		if (co.member != NULL && bifang_format_takes(o->format, BF_OPTIONS_MEMBERS))
 			c->member.path = pstrdup(bifang_to_utf8(co.member));
 		work->declared[att->attnum] = t->n_columns++;

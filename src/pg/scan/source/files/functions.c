@@ -180,7 +180,8 @@ read_file(Reading *r, const char *path)
 									.typmod = r->path.columns[i].typmod,
 									.column = NameStr(TupleDescAttr(r->path.desc, i)->attname),
 									.chooser = GetUserId(),
-									.file = path};
+									.file = path,
+									.zone = session_timezone};
 
 		r->outs[i] = bifang_out_new(CurrentMemoryContext, &what);
 		bifang_out_begin(r->outs[i], path);

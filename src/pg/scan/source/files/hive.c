@@ -5,10 +5,13 @@
 
 #include "catalog/pg_type.h"
 #include "common/string.h"
+#include "utils/date.h"
 #include "utils/lsyscache.h"
+#include "utils/timestamp.h"
 
 #include "read/format/patterns.h"
 #include "pg/convert/in.h"
+#include "pg/convert/literal.h"
 #include "pg/convert/typemap.h"
 #include "pg/scan/source/location.h"
 #include "pg/server/attempt.h"
@@ -60,6 +63,17 @@ convert(BfArena *a, const char *text, Form_pg_attribute att, const BfField *fiel
 	BfVector v;
 	const Datum datum = bifang_input_as_author(text, att->atttypid, att->atttypmod);
 
+	if (att->atttypid == DATEOID && DATE_NOT_FINITE(DatumGetDateADT(datum)))
+	{
+		out->v.i32 = DatumGetDateADT(datum);
+		return;
+	}
+	if ((att->atttypid == TIMESTAMPOID || att->atttypid == TIMESTAMPTZOID) &&
+		TIMESTAMP_NOT_FINITE(DatumGetTimestamp(datum)))
+	{
+		out->v.i64 = DatumGetTimestamp(datum);
+		return;
+	}
 	BIFANG_CALL(bf_vector_init_field, a, &v, field, 1);
 	bifang_in_prepare(&in, field, att, false);
 	bifang_in_store(&in, &v, 0, datum, false, a);
@@ -72,16 +86,21 @@ convert(BfArena *a, const char *text, Form_pg_attribute att, const BfField *fiel
  * bifang_hive_type() hold no resources when they reject a text, so catching the error is enough.
  */
 static bool
-try_convert(BfArena *a, const char *text, Form_pg_attribute att, const BfField *field, BfValue *out)
+try_convert(BfArena *a, const char *text, Form_pg_attribute att, const BfField *field,
+			const pg_tz *zone, BfValue *out)
 {
+	const int level =
+		bifang_literal_begin_in(bifang_literal_needs(att->atttypid) & BIFANG_LITERAL_ZONE, zone);
 	volatile BfStatus status = BF_OK;
 
 	BIFANG_GUARDED_BY(bifang_drop_data_error, status, convert(a, text, att, field, out), NULL);
+	bifang_literal_end(level);
 	return status == BF_OK;
 }
 
 bool
-bifang_hive_value(BfArena *a, const BfHiveKey *key, Oid typid, int32 typmod, BfValue *out)
+bifang_hive_value(BfArena *a, const BfHiveKey *key, Oid typid, int32 typmod, const pg_tz *zone,
+				  BfValue *out)
 {
 	const char *text = (const char *) key->value.ptr;
 	const BfField field = {.name = key->name, .type = bifang_hive_type(typid, typmod)};
@@ -100,5 +119,5 @@ bifang_hive_value(BfArena *a, const BfHiveKey *key, Oid typid, int32 typmod, BfV
 		return true;
 	}
 	return strlen(text) == key->value.len && pg_is_ascii(text) &&
-		   try_convert(a, text, &att, &field, out);
+		   try_convert(a, text, &att, &field, zone, out);
 }

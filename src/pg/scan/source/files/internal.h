@@ -43,14 +43,18 @@ extern BfHiveLayout bifang_hive_layout(const BifangOptions *o, const char *path)
 /* The lake type in which a key is delivered to a column of the declared type. */
 extern BfType bifang_hive_type(Oid typid, int32 typmod);
 /* Returns false if the key's value is not valid input for the type. */
-extern bool
-bifang_hive_value(BfArena *a, const BfHiveKey *key, Oid typid, int32 typmod, BfValue *out);
+extern bool bifang_hive_value(BfArena *a, const BfHiveKey *key, Oid typid, int32 typmod,
+							  const pg_tz *zone, BfValue *out);
 
 /* columns.c */
 /* Returns the field to ask the file's reader for, for each column, and sets BfFileRead.declared. */
 extern BfSchema *bifang_files_columns(BfArena *a, const BifangOptions *o, const BfOpenFile *file,
 									  const BifangFileColumn *columns, int32 n, BfFileRead *read);
 extern BifangFileColumn bifang_files_column_of(const BifangScan *s, const BifangColumn *c);
+
+/* units.c; raises unless the field's numbers have the same unit in all files */
+extern void
+bifang_files_check_unit(const BfOpenFile *file, const BifangFileColumn *c, const BfField *f);
 
 /* flat.c, for text formats; all is palloc'd */
 extern const BfFlatOptions *bifang_flat_options(const BifangOptions *o);
@@ -69,7 +73,7 @@ extern const BfInference *bifang_files_schema(BifangListing *listing, const Bifa
 struct BifangPath
 {
 	BifangOptions options;
-	BfFileSet set; /* without its files */
+	BfFileSet set; /* has its files once the columns are chosen */
 	BifangListing *listing;
 	TupleDesc desc; /* the columns that are read, as is the next */
 	BifangFileColumn *columns;

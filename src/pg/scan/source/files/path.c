@@ -11,6 +11,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
+#include "pg/server/lists.h"
 #include "pg/server/roles.h"
 
 void
@@ -20,6 +21,7 @@ bifang_path_begin(const char *path, const char *function, BifangPath *out)
 	*out = (BifangPath){0};
 	bifang_option_defaults(BF_ON_TABLE, &out->options);
 	out->options.format = bifang_format_find("parquet");
+	out->options.time_zone = pg_get_timezone_name(session_timezone);
 	out->set.format = out->options.format->file_format;
 	out->options.location = bifang_to_utf8(bifang_location(path, "path"));
 	out->listing = bifang_listing(bifang_store_of_argument(out->options.location));
@@ -29,6 +31,7 @@ List *
 bifang_path_choose(BifangPath *p, TupleDesc desc)
 {
 	List *paths = bifang_expand_tree(p->listing, p->set.format, p->options.location, ERROR);
+	BfFileRef *files;
 
 	p->desc = desc;
 	p->columns = palloc((Size) (desc->natts + 1) * sizeof *p->columns);
@@ -41,7 +44,12 @@ bifang_path_choose(BifangPath *p, TupleDesc desc)
 	}
 	(void) bifang_files_check_plain(p->listing, &p->options, paths, ERROR);
 	p->set.layout = bifang_hive_layout(&p->options, linitial(paths));
-	return bifang_require_files(p->listing, p->set.format, p->options.location, paths);
+	paths = bifang_require_files(p->listing, p->set.format, p->options.location, paths);
+	p->set.files = files =
+		palloc_extended((Size) list_length(paths) * sizeof *files, MCXT_ALLOC_HUGE);
+	bifang_foreach (const char, path, paths)
+		files[p->set.n_files++] = bifang_listing_file(p->listing, path);
+	return paths;
 }
 
 static BfOpenFile *

@@ -62,7 +62,7 @@ stats_of(void *arg, int32_t field, BfColumnStats *stats)
 	BfValue value;
 
 	if (key == NULL || (!key->wins && p->in_files[field]) ||
-		!bifang_hive_value(p->arena, key, c->typid, c->typmod, &value) ||
+		!bifang_hive_value(p->arena, key, c->typid, c->typmod, c->zone, &value) ||
 		!bf_hive_key_stats(key, &value, stats))
 		return false;
 	p->assumed |= !key->wins;

@@ -7,6 +7,7 @@
 
 #include "pg/scan/read/unit.h"
 #include "pg/scan/read/worklist.h"
+#include "pg/scan/source/records.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -52,16 +53,12 @@ static void
 ask(BifangScan *s, BfArena *a, const BfSchema *schema, BfProjection *projection,
 	BfRowFilter *filter)
 {
-	BfType *types = palloc0((Size) (s->cols.n_vectors + 1) * sizeof *types);
 	int32 *fields = palloc0((Size) (s->cols.n_vectors + 1) * sizeof *fields);
 
 	for (int32 i = 0; i < s->cols.n_vectors; i++)
-	{
-		types[i] = schema->fields[i].type;
 		fields[i] = i;
-	}
 	*projection = (BfProjection){.schema = schema, .fields = fields, .n_fields = s->cols.n_vectors};
-	s->open.types = types;
+	s->open.fields = schema->fields;
 
 	*filter = bifang_scan_row_filter(s, a, bifang_scan_pred(s, a), s->cols.n_vectors, NULL);
 }
@@ -101,6 +98,9 @@ open_file(BifangScan *s, BfArena *a, const BfScanUnit *u, BfProjection *projecti
 	bifang_learned_file(s->relid, file);
 	note_schema(s, s->open.schema);
 	ask(s, a, s->open.schema, projection, &filter);
+	if (file->format->is_text)
+		read.judge = bifang_file_checks_new(s, &work->set.declared);
+	s->open.for_thread &= read.judge == NULL;
 	bifang_scan_read_file(s, a, u, file, read);
 }
 
