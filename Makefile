@@ -38,7 +38,7 @@ CORE_LIBS = -lzstd -llz4 -lsnappy -lz -lbrotlidec -ljansson -lxxhash -lm
 # -MMD: headers are dependencies, which PGXS leaves to us.
 PG_CPPFLAGS = -I$(SRC)src -I$(libpq_srcdir) -D_GNU_SOURCE -MMD -MP
 # -g1 is enough for backtraces and profiles, and compiles faster. A debugger wants COPT=-g2.
-PG_CFLAGS = -O2 -g1 $(FLOAT_CFLAGS)
+PG_CFLAGS = -std=gnu$(C23) -O2 -g1 $(FLOAT_CFLAGS)
 # Whether a result is set depends on a status that gcc cannot follow; the sanitized build looks after it.
 PG_CFLAGS += -Wno-declaration-after-statement $(if $(IS_GCC),-Wno-maybe-uninitialized)
 # Nobody replaces a function of ours: any may be inlined, and all are called directly.
@@ -50,6 +50,8 @@ PG_CFLAGS += $(if $(IS_GCC),-Wshadow=compatible-local)
 # PGXS puts COPT before these flags, where it could not override them.
 PG_CFLAGS += $(COPT)
 IS_GCC = $(shell $(CC) -Werror -Wshadow=compatible-local -E -x c /dev/null >/dev/null 2>&1 && echo yes)
+# The sources are C23. Debian 12's GCC, which builds that system's package, knows it only as 2x.
+C23 := $(shell $(CC) -std=gnu23 -E -x c /dev/null >/dev/null 2>&1 && echo 23 || echo 2x)
 # Each multiplication and addition is rounded by itself, except in bf_float_multiply_add(). The tests are compiled with these flags too.
 FLOAT_CFLAGS = -ffp-contract=off
 EXPORTS = $(SRC)src/pg/entry/exports.map
@@ -101,10 +103,9 @@ requirements:
 		$(firstword $(SUPPORTED_SERVERS)) to $(lastword $(SUPPORTED_SERVERS)), but $(PG_CONFIG) belongs to $(MAJORVERSION); choose another with PG_CONFIG))
 	@$(CC) $(filter-out -MMD -MP,$(CPPFLAGS)) -E -x c /dev/null $(wildcard $(SRC)src/pg/server/requirements.h) >/dev/null
 
-# The core is C11. src/pg has the compiler's own dialect, for which the server's headers were configured.
 $(CORE_OBJS) $(REST_SRC:.c=.o): %.o: $(SRC)%.c | requirements
 	$(if $(PROGRESS),@echo compiling $@)
-	$(CCACHE) $(COMPILE.c) -std=gnu11 -o $@ $<
+	$(CCACHE) $(COMPILE.c) -o $@ $<
 
 $(PG_OBJS): %.o: $(SRC)%.c $(PRECOMPILED) | requirements
 	$(if $(PROGRESS),@echo compiling $@)

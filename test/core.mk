@@ -3,7 +3,7 @@
 CORE_CC ?= gcc
 # Tests let libroaring judge our reader of its format; the product doesn't need it.
 TEST_LIBS = $(CORE_LIBS) -lroaring
-CORE_CFLAGS = -std=c11 $(FLOAT_CFLAGS) -D_GNU_SOURCE -Isrc -Itest -Wall -Wextra -Wconversion -Wshadow -Wvla \
+CORE_CFLAGS = -std=c$(C23) $(FLOAT_CFLAGS) -D_GNU_SOURCE -Isrc -Itest -Wall -Wextra -Wconversion -Wshadow -Wvla \
 	-Wstrict-prototypes -Wold-style-definition -Wmissing-prototypes -Wnested-externs -Werror
 CORE_DEBUG = -g1 -O1 -DBF_DEBUG -DBF_ARENA_MALLOC -fsanitize=address,undefined \
 	-fno-sanitize-recover=undefined -fno-omit-frame-pointer

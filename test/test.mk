@@ -19,7 +19,7 @@ help: ## This list
 .PHONY: compile_commands.json
 compile_commands.json: ## A compilation database, for clangd and other editors' tools
 	@test/tools/compile_commands.pl '$(filter-out -Werror,$(CORE_CFLAGS)) -DBF_DEBUG -I$(includedir)' \
-		'-std=gnu11 -Wall -D_GNU_SOURCE -DBF_DEBUG -DUSE_ASSERT_CHECKING -Isrc -I$(includedir_server) -I$(includedir)' >$@
+		'-std=gnu$(C23) -Wall -D_GNU_SOURCE -DBF_DEBUG -DUSE_ASSERT_CHECKING -Isrc -I$(includedir_server) -I$(includedir)' >$@
 
 .PHONY: deps
 DEPS = PG_CONFIG="$(PG_CONFIG)" PG_MAJOR="$(PG_MAJOR)" test/tools/deps.sh

@@ -1,7 +1,7 @@
 /*
  * What reading a log costs per record. Built by hand, not part of the tests:
  *
- *     gcc -std=c11 -D_GNU_SOURCE -O2 -Isrc -Itest -o log_scan test/bench/log_scan.c \
+ *     gcc -std=c23 -D_GNU_SOURCE -O2 -Isrc -Itest -o log_scan test/bench/log_scan.c \
  *         $(ls src/{base,io,codec,log}/''*.c src/vec/{batch,promote,type}.c) \
  *         $(ls src/read/readers/kafka_''*.c) test/unit/lib/host_posix.c \
  *         -lzstd -llz4 -lsnappy -lz -lbrotlidec -lm

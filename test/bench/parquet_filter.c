@@ -2,7 +2,7 @@
  * What a predicate saves. Built by hand like parquet_scan.c, with src/log, src/avro and src/read
  * too:
  *
- *     gcc -std=c11 -D_GNU_SOURCE -O2 -Isrc -Itest -o parquet_filter test/bench/parquet_filter.c \
+ *     gcc -std=c23 -D_GNU_SOURCE -O2 -Isrc -Itest -o parquet_filter test/bench/parquet_filter.c \
  *         $(find src/base src/vec src/io src/codec src/parquet src/read src/log src/avro -name
  * '*.c') \
  *         test/unit/lib/host_posix.c -lzstd -llz4 -lsnappy -lz -lbrotlidec -lxxhash -lroaring \

@@ -3,7 +3,8 @@
 #   test/lint/headers.sh [FILE ...]
 cd "$(dirname "$0")/../.." || exit 2
 cc=${CORE_CC:-gcc}
-strict="-std=c11 -D_GNU_SOURCE -Isrc -Itest -Wall -Wextra -Wconversion -Wshadow -Werror -fsyntax-only"
+c23=$(make -s print-C23)
+strict="-std=c$c23 -D_GNU_SOURCE -Isrc -Itest -Wall -Wextra -Wconversion -Wshadow -Werror -fsyntax-only"
 
 one() {
 	local header=$1
@@ -11,7 +12,7 @@ one() {
 		src/pg/*)
 			[ -n "$SERVER_INCLUDE" ] || return 0
 			printf '#include "postgres.h"\n#include "%s"\n#include "%s"\n' "${header#src/}" "${header#src/}" |
-				$cc -std=gnu11 -D_GNU_SOURCE -Isrc -I"$SERVER_INCLUDE" -Wall -Werror -fsyntax-only -x c -
+				$cc -std=gnu"$c23" -D_GNU_SOURCE -Isrc -I"$SERVER_INCLUDE" -Wall -Werror -fsyntax-only -x c -
 			;;
 		*)
 			header=${header#src/}
@@ -24,7 +25,7 @@ one() {
 	}
 }
 export -f one
-export cc strict
+export cc c23 strict
 SERVER_INCLUDE=$(${PG_CONFIG:-pg_config} --includedir-server 2>/dev/null)
 export SERVER_INCLUDE
 { [ $# = 0 ] && find src test/unit/lib test/fuzz -name '*.h' | sort || printf '%s\n' "$@"; } | xargs -P 2 -I{} bash -c 'one {}'

@@ -518,7 +518,7 @@ judge test/lint/headers.sh src/vec/type.h $(ls src/vec/plant*.h test/unit/lib/pl
 if server=$("${PG_CONFIG:-pg_config}" --includedir-server 2>/dev/null); then
 	for change in 's/ANYONE, LAKES,/ANYONE, LAKSE,/' 's/ANYONE, LOGS,/ANYONE, "kafka_log",/'; do
 		sed -i "$change" src/options/list.h
-		${CORE_CC:-gcc} -std=gnu11 -Isrc -I"$server" -Werror -fsyntax-only src/options/table.c >out 2>&1 &&
+		${CORE_CC:-gcc} -std=gnu2x -Isrc -I"$server" -Werror -fsyntax-only src/options/table.c >out 2>&1 &&
 			result 1 "an option for tables that there are none of compiles: $change"
 		grep -qE 'LAKSE|pasting' out
 		result $? "options compile badly for another reason than $change: $(head -3 out)"

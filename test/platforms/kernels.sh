@@ -6,7 +6,7 @@
 
 out=build/platforms/kernels
 mkdir -p "$out/model"
-read -ra flags <<<"-std=gnu11 -O2 $(make -s print-FLOAT_CFLAGS) -D_GNU_SOURCE -DBF_DEBUG -DBF_ARENA_MALLOC -Isrc -Itest"
+read -ra flags <<<"-std=gnu2x -O2 $(make -s print-FLOAT_CFLAGS) -D_GNU_SOURCE -DBF_DEBUG -DBF_ARENA_MALLOC -Isrc -Itest"
 sources=(src/base/{arena,bytes,status,text}.c src/kernels/{kernels,scalar,crc32c,avx2,neon}.c
 	test/unit/lib/{runner,host_posix}.c test/unit/test_kernels.c)
 

@@ -2,14 +2,14 @@
 # shellcheck disable=SC2317 # `check` calls the functions.
 # Compiles all of src for a system with another C library, and runs the fallbacks that such a system needs.
 #   test/platforms/libc.sh musl      musl, as on Alpine Linux
-#   test/platforms/libc.sh glibc     glibc 2.28, gcc 8, Linux 4.18's headers and old libraries, as on RHEL 8
+#   test/platforms/libc.sh glibc     glibc 2.28, gcc 12, Linux 4.18's headers and old libraries, as on RHEL 8
 # The compiler checks syntax, types and declarations, and generates no code. The server's headers are the system's.
 . "$(dirname "$0")/lib.sh"
 
 libc=${1:-}
 out=$PWD/build/platforms/$libc
 pg_config=${PG_CONFIG:-pg_config}
-flags=(-std=gnu11 -D_GNU_SOURCE -Isrc -isystem "$out/include" -isystem "$("$pg_config" --includedir)"
+flags=(-std=gnu2x -D_GNU_SOURCE -Isrc -isystem "$out/include" -isystem "$("$pg_config" --includedir)"
 	-Werror={implicit-function-declaration,incompatible-pointer-types,int-conversion})
 
 # link_headers DIR NAME...: offers a library's headers without the C library's, which lie beside them.
@@ -34,7 +34,7 @@ choose_musl() {
 # conda-forge's librdkafka demands newer codecs, so it cannot lie beside the old ones.
 choose_glibc() {
 	need_packages "glibc 2.28" gcc &&
-		need_conda "glibc 2.28" old-compiler gcc_impl_linux-64=8.5 sysroot_linux-64=2.28 kernel-headers_linux-64=4.18 librdkafka=1.8 &&
+		need_conda "glibc 2.28" old-compiler gcc_impl_linux-64=12 sysroot_linux-64=2.28 kernel-headers_linux-64=4.18 librdkafka=1.8 &&
 		need_conda "glibc 2.28" old-libraries libcurl=7.61 lz4-c=1.8.3 xxhash=0.8.0 zlib=1.2.11 zstd=1.4.4 || return
 	link_system_headers
 	link_headers "$TREES/old-compiler/include" librdkafka

@@ -7,7 +7,6 @@
 #include "access/xact.h"
 #include "catalog/pg_inherits.h"
 #include "datatype/timestamp.h"
-#include "nodes/nodeFuncs.h"
 #include "optimizer/optimizer.h"
 #include "utils/fmgrprotos.h"
 #include "utils/lsyscache.h"
@@ -33,6 +32,7 @@
 #include "pg/server/preload.h"
 #include "pg/server/remove.h"
 #include "pg/server/settings.h"
+#include "pg/server/walkers.h"
 
 #define PARQUET_HINT "To read plain Parquet files, add the option format 'parquet'."
 

@@ -4,11 +4,11 @@
 #include "pg/facade/calls.h"
 
 #include "miscadmin.h"
-#include "nodes/nodeFuncs.h"
 
 #include "pg/facade/internal.h"
 #include "pg/server/dependence.h"
 #include "pg/server/lists.h"
+#include "pg/server/walkers.h"
 
 static bool
 find_calls(Node *node, List **calls)

@@ -4,12 +4,12 @@
 #include "pg/facade/ctid_ranges.h"
 
 #include "catalog/pg_operator.h"
-#include "nodes/nodeFuncs.h"
 #include "optimizer/optimizer.h"
 #include "optimizer/restrictinfo.h"
 
 #include "pg/server/lists.h"
 #include "pg/server/version.h"
+#include "pg/server/walkers.h"
 
 static bool
 is_ctid(const Node *node)

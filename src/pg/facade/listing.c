@@ -17,7 +17,6 @@
 #include "catalog/pg_foreign_table.h"
 #include "catalog/pg_namespace.h"
 #include "foreign/foreign.h"
-#include "nodes/nodeFuncs.h"
 #include "optimizer/optimizer.h"
 #include "rewrite/rewriteHandler.h"
 #include "utils/fmgroids.h"
@@ -30,6 +29,7 @@
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
+#include "pg/server/walkers.h"
 
 PG_FUNCTION_INFO_V1(bifang_is_listed);
 

@@ -12,7 +12,6 @@
 #include "catalog/pg_range.h"
 #include "catalog/pg_type.h"
 #include "miscadmin.h"
-#include "nodes/nodeFuncs.h"
 #include "optimizer/optimizer.h"
 #include "utils/acl.h"
 #include "utils/builtins.h"
@@ -25,6 +24,7 @@
 #include "pg/server/cache.h"
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
+#include "pg/server/walkers.h"
 
 #define DEFAULT_SEARCH_PATH "\"$user\", public"
 

@@ -6,7 +6,6 @@
 #include "access/transam.h"
 #include "common/string.h"
 #include "fmgr.h"
-#include "nodes/nodeFuncs.h"
 #include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
 #include "utils/typcache.h"
@@ -14,6 +13,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/lists.h"
 #include "pg/server/version.h"
+#include "pg/server/walkers.h"
 
 static bool
 is_users_function(Oid function, void *context)

@@ -3,9 +3,8 @@
  */
 #include "pg/server/columns.h"
 
-#include "nodes/nodeFuncs.h"
-
 #include "pg/server/version.h"
+#include "pg/server/walkers.h"
 
 void
 bifang_refuse_virtual_columns(Relation rel)

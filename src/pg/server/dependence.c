@@ -6,7 +6,6 @@
 #include "access/transam.h"
 #include "catalog/pg_proc.h"
 #include "miscadmin.h"
-#include "nodes/nodeFuncs.h"
 #include "parser/parsetree.h"
 #include "utils/fmgroids.h"
 #include "utils/hsearch.h"
@@ -17,6 +16,7 @@
 #include "pg/server/settings.h"
 #include "pg/server/targets.h"
 #include "pg/server/version.h"
+#include "pg/server/walkers.h"
 
 #define NODES_EXPECTED 16
 

@@ -14,7 +14,6 @@
 #include "catalog/objectaddress.h"
 #include "catalog/partition.h"
 #include "nodes/makefuncs.h"
-#include "nodes/nodeFuncs.h"
 #include "optimizer/optimizer.h"
 #include "parser/parse_type.h"
 #include "storage/lmgr.h"
@@ -35,6 +34,7 @@
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
 #include "pg/server/version.h"
+#include "pg/server/walkers.h"
 
 /* The table of bifang_attach_unchecked(). A mark in the catalog could be set by its owner. */
 static Oid in_bounds;

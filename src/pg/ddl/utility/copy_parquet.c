@@ -13,7 +13,6 @@
 #include "commands/progress.h"
 #include "miscadmin.h"
 #include "nodes/makefuncs.h"
-#include "nodes/nodeFuncs.h"
 #include "optimizer/optimizer.h"
 #include "parser/analyze.h"
 #include "parser/parse_clause.h"
@@ -32,6 +31,7 @@
 #include "pg/server/lists.h"
 #include "pg/server/sql.h"
 #include "pg/server/version.h"
+#include "pg/server/walkers.h"
 
 #define FILES_NAME "files"
 

@@ -7,7 +7,6 @@
 #include "catalog/pg_inherits.h"
 #include "catalog/pg_proc.h"
 #include "catalog/pg_trigger.h"
-#include "nodes/nodeFuncs.h"
 #include "optimizer/optimizer.h"
 #include "parser/parsetree.h"
 #include "utils/lsyscache.h"
@@ -24,6 +23,7 @@
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
+#include "pg/server/walkers.h"
 
 #define TAKES_EARLY "bifang takes rows early"
 

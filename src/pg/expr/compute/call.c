@@ -6,7 +6,6 @@
 #include "catalog/pg_type.h"
 #include "executor/executor.h"
 #include "nodes/makefuncs.h"
-#include "nodes/nodeFuncs.h"
 #include "optimizer/cost.h"
 #include "optimizer/optimizer.h"
 #include "utils/fmgroids.h"
@@ -16,6 +15,7 @@
 #include "pg/server/built_in.h"
 #include "pg/server/error.h"
 #include "pg/server/lists.h"
+#include "pg/server/walkers.h"
 
 /* Making Datums and keeping a result, in terms of cpu_tuple_cost. */
 #define CALL_COST_FACTOR 3.0

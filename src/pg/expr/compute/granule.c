@@ -9,9 +9,10 @@
  */
 #include "pg/expr/compute/internal.h"
 
-#include "nodes/nodeFuncs.h"
 #include "utils/fmgroids.h"
 #include "utils/timestamp.h"
+
+#include "pg/server/walkers.h"
 
 typedef struct Uses
 {

@@ -5,7 +5,6 @@
 
 #include "catalog/pg_type.h"
 #include "miscadmin.h"
-#include "nodes/nodeFuncs.h"
 #include "optimizer/optimizer.h"
 #include "utils/array.h"
 #include "utils/builtins.h"
@@ -16,6 +15,7 @@
 #include "pg/expr/nodes.h"
 #include "pg/server/lists.h"
 #include "pg/server/version.h"
+#include "pg/server/walkers.h"
 
 /* ---- steps ---- */
 

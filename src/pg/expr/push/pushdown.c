@@ -5,7 +5,6 @@
 
 #include "access/xact.h"
 #include "executor/executor.h"
-#include "nodes/nodeFuncs.h"
 #include "pgtime.h"
 #include "utils/datum.h"
 #include "utils/lsyscache.h"
@@ -14,6 +13,7 @@
 #include "pg/server/attempt.h"
 #include "pg/server/built_in.h"
 #include "pg/server/lists.h"
+#include "pg/server/walkers.h"
 
 /* Parameters that only a running query has. */
 static bool

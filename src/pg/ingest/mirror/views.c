@@ -22,7 +22,6 @@
 #include "commands/view.h"
 #include "miscadmin.h"
 #include "nodes/makefuncs.h"
-#include "nodes/nodeFuncs.h"
 #include "parser/analyze.h"
 #include "parser/parse_type.h"
 #include "parser/parser.h"
@@ -44,6 +43,7 @@
 #include "pg/server/roles.h"
 #include "pg/server/spi.h"
 #include "pg/server/sql.h"
+#include "pg/server/walkers.h"
 
 /* FormData_pg_depend * of what needs the column; 0: the table or any of its columns. */
 static List *

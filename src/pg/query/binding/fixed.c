@@ -12,6 +12,7 @@
 #include "pg/server/lists.h"
 #include "pg/server/targets.h"
 #include "pg/server/version.h"
+#include "pg/server/walkers.h"
 
 static bool
 may_change_settings(Oid function, void *context)

@@ -4,9 +4,10 @@
 #include "pg/query/binding/internal.h"
 
 #include "nodes/makefuncs.h"
-#include "nodes/nodeFuncs.h"
 #include "utils/datum.h"
 #include "utils/lsyscache.h"
+
+#include "pg/server/walkers.h"
 
 typedef struct Parameters
 {

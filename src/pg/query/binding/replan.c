@@ -20,6 +20,7 @@
 #include "pg/server/lists.h"
 #include "pg/server/pins.h"
 #include "pg/server/settings.h"
+#include "pg/server/walkers.h"
 
 /* ---- the scan that carries the query ---- */
 

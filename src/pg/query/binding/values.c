@@ -17,6 +17,7 @@
 #include "pg/query/subquery/subquery.h"
 #include "pg/server/built_in.h"
 #include "pg/server/lists.h"
+#include "pg/server/walkers.h"
 
 /* An SQL function may call itself. */
 #define INLINED_DEPTH_MAX 8

@@ -9,13 +9,13 @@
 
 #include "catalog/pg_class.h"
 #include "catalog/pg_namespace.h"
-#include "nodes/nodeFuncs.h"
 #include "utils/acl.h"
 #include "utils/lsyscache.h"
 #include "utils/rls.h"
 
 #include "pg/server/lists.h"
 #include "pg/server/version.h"
+#include "pg/server/walkers.h"
 
 static bool is_secret(Node *node, void *context);
 

@@ -11,7 +11,6 @@
 #include "catalog/pg_type.h"
 #include "miscadmin.h"
 #include "nodes/makefuncs.h"
-#include "nodes/nodeFuncs.h"
 #include "optimizer/appendinfo.h"
 #include "optimizer/clauses.h"
 #include "optimizer/optimizer.h"
@@ -21,6 +20,7 @@
 #include "utils/lsyscache.h"
 
 #include "pg/server/lists.h"
+#include "pg/server/walkers.h"
 
 static bool
 cast_names(Node *node, void *arg)

@@ -6,7 +6,6 @@
 #include "access/sysattr.h"
 #include "catalog/pg_type.h"
 #include "nodes/execnodes.h"
-#include "nodes/nodeFuncs.h"
 #include "optimizer/optimizer.h"
 #include "parser/parsetree.h"
 #include "utils/fmgroids.h"
@@ -16,6 +15,7 @@
 #include "pg/facade/ctid_ranges.h"
 #include "pg/server/lists.h"
 #include "pg/server/version.h"
+#include "pg/server/walkers.h"
 
 #define CTID_MEMBER (SelfItemPointerAttributeNumber - FirstLowInvalidHeapAttributeNumber)
 

@@ -10,7 +10,6 @@
 
 #include "catalog/pg_type.h"
 #include "miscadmin.h"
-#include "nodes/nodeFuncs.h"
 #include "optimizer/optimizer.h"
 #include "optimizer/restrictinfo.h"
 #include "utils/fmgroids.h"
@@ -18,6 +17,7 @@
 
 #include "pg/expr/json/use.h"
 #include "pg/expr/nodes.h"
+#include "pg/server/walkers.h"
 
 /* Names are looked for one by one. */
 #define PATHS_MAX 256

@@ -13,7 +13,6 @@
 #include "pg/query/hooks.h"
 
 #include "access/relation.h"
-#include "nodes/nodeFuncs.h"
 #include "partitioning/partdesc.h"
 #include "utils/inval.h"
 
@@ -22,6 +21,7 @@
 #include "pg/server/lists.h"
 #include "pg/server/preload.h"
 #include "pg/server/version.h"
+#include "pg/server/walkers.h"
 
 typedef struct HiddenTable
 {

@@ -7,6 +7,7 @@
 #include "utils/fmgroids.h"
 
 #include "pg/server/lists.h"
+#include "pg/server/walkers.h"
 
 /* One subquery, on its way to a join. */
 typedef struct Rewrite

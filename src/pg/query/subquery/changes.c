@@ -18,6 +18,7 @@
 
 #include "pg/catalog/option/options.h"
 #include "pg/server/lists.h"
+#include "pg/server/walkers.h"
 
 /* The planner keeps the location of a CASE, and no statement has this one. */
 #define RECHECK_LOCATION (-2)

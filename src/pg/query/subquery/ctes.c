@@ -24,6 +24,7 @@
 #include "pg/server/columns.h"
 #include "pg/server/lists.h"
 #include "pg/server/version.h"
+#include "pg/server/walkers.h"
 
 typedef struct Readers
 {

@@ -7,6 +7,7 @@
 #include "parser/parsetree.h"
 
 #include "pg/server/lists.h"
+#include "pg/server/walkers.h"
 
 /* A list is copied three times, so lists in lists multiply. */
 #define COPIED_SUBLINKS_MAX 4

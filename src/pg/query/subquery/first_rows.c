@@ -27,6 +27,7 @@
 #include "pg/server/lists.h"
 #include "pg/server/version.h"
 #include "pg/server/settings.h"
+#include "pg/server/walkers.h"
 
 #define TEXT_BYTES_MAX 8192
 

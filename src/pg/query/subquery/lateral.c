@@ -21,6 +21,7 @@
 #include "pg/expr/compute/form.h"
 #include "pg/server/built_in.h"
 #include "pg/server/lists.h"
+#include "pg/server/walkers.h"
 
 typedef struct Rewrite
 {

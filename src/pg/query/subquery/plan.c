@@ -13,6 +13,7 @@
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
+#include "pg/server/walkers.h"
 
 typedef struct Visit
 {

@@ -19,6 +19,7 @@
 
 #include "pg/catalog/option/options.h"
 #include "pg/server/lists.h"
+#include "pg/server/walkers.h"
 
 /* A few hundred rows. */
 #define SMALL_PAGES_MAX 4

@@ -13,6 +13,7 @@
 
 #include "pg/server/lists.h"
 #include "pg/server/version.h"
+#include "pg/server/walkers.h"
 
 /* No query can give a join so long a name. */
 #define JOIN_NAME "the left join of a query with the groups of its correlated subquery"

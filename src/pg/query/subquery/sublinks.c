@@ -10,6 +10,7 @@
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/version.h"
+#include "pg/server/walkers.h"
 
 typedef struct Replaced
 {

@@ -18,6 +18,7 @@
 #include "pg/server/dependence.h"
 #include "pg/server/lists.h"
 #include "pg/server/version.h"
+#include "pg/server/walkers.h"
 
 #define DECIMAL_DIGITS_MAX 38
 

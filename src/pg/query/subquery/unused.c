@@ -9,6 +9,7 @@
 #include "parser/parsetree.h"
 
 #include "pg/server/lists.h"
+#include "pg/server/walkers.h"
 
 typedef struct Reading
 {

@@ -12,6 +12,7 @@
 
 #include "pg/server/custom.h"
 #include "pg/server/lists.h"
+#include "pg/server/walkers.h"
 
 #define NODE_NAME "Current Row"
 #define COLUMN_NAME "current row"

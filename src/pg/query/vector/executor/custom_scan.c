@@ -17,6 +17,7 @@
 #include "pg/server/cursor.h"
 #include "pg/server/custom.h"
 #include "pg/server/lists.h"
+#include "pg/server/walkers.h"
 
 typedef BifangTopNode State;
 

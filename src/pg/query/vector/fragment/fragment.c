@@ -5,6 +5,7 @@
 
 #include "pg/query/vector/fragment/engine.h"
 #include "pg/server/lists.h"
+#include "pg/server/walkers.h"
 
 BifangFragment *
 bifang_fragment_new(BifangEngine *engine, ScanState *host)

@@ -7,6 +7,7 @@
 #include "engine/operator/project.h"
 #include "json/member_tree.h"
 #include "pg/server/lists.h"
+#include "pg/server/walkers.h"
 
 /* The nodes of an expression that may stay an output. */
 #define OUTPUT_NODES_MAX 100

@@ -10,6 +10,7 @@
 #include "pg/server/settings.h"
 #include "pg/query/vector/node/aggregate_cache.h"
 #include "pg/server/lists.h"
+#include "pg/server/walkers.h"
 
 #define SETS_MAX 256
 /* So few groups come in the order that the server gives them, even if nobody has asked for it. */

@@ -29,6 +29,7 @@
 #include "pg/server/lists.h"
 #include "pg/server/storage/storage.h"
 #include "pg/server/version.h"
+#include "pg/server/walkers.h"
 
 #define VALUE_BYTES_MAX 256
 

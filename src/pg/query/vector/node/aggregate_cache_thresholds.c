@@ -10,7 +10,6 @@
 #include "catalog/pg_type.h"
 #include "executor/executor.h"
 #include "nodes/makefuncs.h"
-#include "nodes/nodeFuncs.h"
 #include "optimizer/optimizer.h"
 #include "parser/parse_coerce.h"
 #include "utils/memutils.h"
@@ -20,6 +19,7 @@
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/storage/storage.h"
+#include "pg/server/walkers.h"
 
 #define THRESHOLDS_MAX ((BF_ICE_MISSES_MAX - BIFANG_FIRST_ASKED) / 2)
 #define TRUE_BITS (UINT32_C(0x55555555) << BIFANG_FIRST_ASKED)

@@ -16,6 +16,7 @@
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
+#include "pg/server/walkers.h"
 
 #define FRACTIONS_MAX 100
 

@@ -11,6 +11,7 @@
 #include "pg/server/version.h"
 #include "pg/query/subquery/subquery.h"
 #include "pg/server/lists.h"
+#include "pg/server/walkers.h"
 
 /* What a row of the table costs beside its columns, in bytes. */
 #define ROW_BYTES 24

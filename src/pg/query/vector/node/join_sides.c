@@ -15,6 +15,7 @@
 #include "pg/query/vector/fragment/engine.h"
 #include "pg/query/vector/node/aggregate_cache.h"
 #include "pg/server/lists.h"
+#include "pg/server/walkers.h"
 
 /* A top join reads a second side of this cost in a few milliseconds, however few rows it needs.
  */

@@ -10,6 +10,7 @@
 #include "pg/server/settings.h"
 #include "pg/query/subquery/subquery.h"
 #include "pg/server/lists.h"
+#include "pg/server/walkers.h"
 
 typedef struct Marking
 {

@@ -15,6 +15,7 @@
 #include "pg/scan/source/copy.h"
 #include "pg/server/built_in.h"
 #include "pg/server/lists.h"
+#include "pg/server/walkers.h"
 
 List *
 bifang_plan_inputs(Plan *plan)

@@ -21,6 +21,7 @@
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/server/version.h"
+#include "pg/server/walkers.h"
 
 /* Makes fields of those of the table's columns that have none. The outputs are by attribute. If
  * `conditions` are given, the fields serve only those. */

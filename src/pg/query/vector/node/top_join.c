@@ -13,6 +13,7 @@
 
 #include "pg/query/subquery/subquery.h"
 #include "pg/server/lists.h"
+#include "pg/server/walkers.h"
 
 /* A node of the loop, whose expressions become those of the join. */
 typedef struct Place

@@ -19,6 +19,7 @@
 #include "pg/expr/json/use.h"
 #include "pg/server/lists.h"
 #include "pg/server/version.h"
+#include "pg/server/walkers.h"
 
 #define NO_UNNEST "vectors do not have this set-returning function, or not beside another"
 #define VALUES_ROWS_MAX 32

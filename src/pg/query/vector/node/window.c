@@ -15,6 +15,7 @@
 #include "pg/server/settings.h"
 #include "pg/query/subquery/subquery.h"
 #include "pg/server/lists.h"
+#include "pg/server/walkers.h"
 
 /* Up to this bound on a rank, later rows are dropped before they are sorted. */
 #define FIRST_ROWS_MAX 100

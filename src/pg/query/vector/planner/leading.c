@@ -6,12 +6,12 @@
 
 #include "access/transam.h"
 #include "miscadmin.h"
-#include "nodes/nodeFuncs.h"
 #include "parser/parsetree.h"
 #include "utils/lsyscache.h"
 
 #include "pg/query/planner/written_order.h"
 #include "pg/server/lists.h"
+#include "pg/server/walkers.h"
 
 typedef struct From
 {
