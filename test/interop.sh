@@ -21,6 +21,7 @@
 . "$(dirname "$0")/lib.sh"
 cd "$ROOT" || exit 2
 
+use_java_17
 export SPARK_LOCAL_IP=127.0.0.1
 logs=$ROOT/build/test
 mkdir -p "$logs"
@@ -85,7 +86,7 @@ fi
 declare -A packages=(
 	[peers]='pyiceberg[sql-postgres,sql-sqlite,pyarrow,pyiceberg-core]==0.12.* fastavro'
 	[duckdb]='duckdb==1.4.4 duckdb-ext-iceberg duckdb-ext-avro duckdb-ext-parquet duckdb-ext-httpfs'
-	[writers]='duckdb==1.5.5 pyarrow==26.0.1 polars==2.1.0 datafusion==55.0.0 fastparquet==2026.9.0 pytz'
+	[writers]='duckdb==2.0.1 pyarrow==27.0.0 polars==2.2.0 datafusion==56.0.0 fastparquet==2026.11.0 pytz'
 	[protobuf]='protobuf==7.* grpcio-tools googleapis-common-protos'
 	[duckdb-reader]='duckdb==1.5.5 duckdb-extension-iceberg==1.5.5 duckdb-extension-avro==1.5.5 pytz'
 	[clickhouse]=chdb

@@ -53,6 +53,14 @@ build_programs() {
 	flock -o "$ROOT/build/programs.lock" make --no-print-directory -s -j"${JOBS:-$(nproc)}" -C "$ROOT" "${@/#/build/core/}"
 }
 
+# The tests use Java 25, but Spark, Flink, Trino, Hive and Hadoop are tested in versions that do not start on it.
+use_java_17() {
+	local home
+	for home in /usr/lib/jvm/*-17-*; do
+		[ ! -x "$home/bin/javac" ] || export JAVA_HOME=$home PATH=$home/bin:$PATH
+	done
+}
+
 # test/tools/venv.sh installs no bytecode, so Python has to keep what it compiles.
 unset PYTHONDONTWRITEBYTECODE
 # Maven ends before Java's optimizing compiler would pay off.

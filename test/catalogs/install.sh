@@ -3,6 +3,7 @@
 cd "$ROOT" || exit 2
 # shellcheck source=test/stores/install.sh
 . test/stores/install.sh
+use_java_17
 
 skip() {
 	echo "SKIPPED: $*"

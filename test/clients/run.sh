@@ -21,7 +21,7 @@ jdbc_version=42.7.4
 export LOGS=$OUT/test/clients JDBC_JAR=$ROOT/build/jdbc/postgresql-$jdbc_version.jar
 export SQLMESH_HOME=$LOGS/sqlmesh MAX_FORK_WORKERS=1
 
-declare -A environments=([sqlmesh]=sqlmesh [superset]=superset [dashboard]=superset)
+declare -A environments=([dbt]=dbt [sqlmesh]=sqlmesh [superset]=superset [dashboard]=superset)
 
 # install_for PART ENVIRONMENT
 install_for() {

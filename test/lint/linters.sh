@@ -16,7 +16,7 @@ new_files() {
 }
 
 tidy() {
-	local flags=(-x c -std=gnu11 -D_GNU_SOURCE -Isrc -Itest -Wno-unused-function) checks=()
+	local flags=(-x c -std=gnu2x -D_GNU_SOURCE -Isrc -Itest -Wno-unused-function) checks=()
 
 	case $1 in
 		src/pg/* | test/tap/calls.c)

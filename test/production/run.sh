@@ -17,6 +17,7 @@
 cd "$ROOT" || exit 2
 # shellcheck source=test/stores/install.sh
 . test/stores/install.sh
+use_java_17
 # shellcheck source=test/clients/install.sh
 . test/clients/install.sh
 

@@ -9,6 +9,7 @@
 cd "$ROOT" || exit 2
 # shellcheck source=test/stores/install.sh
 . test/stores/install.sh
+use_java_17
 
 python=store-py install=install_engines
 if [ "$*" = quick ]; then

@@ -61,6 +61,7 @@ if [ "$for" = browser ]; then packages="$packages chromium chromium-driver"; fi
 if [ "$for" = peers ]; then
 	packages="$packages python3-venv curl bzip2"
 	command -v javac >/dev/null || packages="$packages default-jdk-headless"
+	if available openjdk-17-jdk-headless; then packages="$packages openjdk-17-jdk-headless"; fi
 	command -v mvn >/dev/null || packages="$packages maven"
 fi
 if [ "$for" = linters ]; then

@@ -3,11 +3,20 @@
 #   test/tools/venv.sh DIR PACKAGE ...     replaces whatever else DIR holds
 # Modules are compiled when they are first imported, so run its interpreter without -B.
 set -e
-installer=$(cd "$(dirname "$0")/../.." && pwd)/build/venv/pip
+root=$(cd "$(dirname "$0")/../.." && pwd)
 
-# The system's interpreter is one that another user can run, too.
-python=python3
-if /usr/bin/python3 -c 'import ensurepip, tomllib' 2>/dev/null; then python=/usr/bin/python3; fi
+# Prints the real path of an interpreter, which another user can run even if pyenv lies in a private home.
+interpreter() {
+	(cd "$root" && "$1" -c 'import ensurepip, os, sys, tomllib; print(os.path.realpath(sys.executable))' 2>/dev/null)
+}
+
+# .python-version names the newest Python for which PyIceberg has a build. Spark 3, Superset and dbt 1.9 need the system's older one.
+case " ${*:2}" in
+	*' pyspark==3.'* | *' apache-superset=='* | *' dbt-core==1.9.'*) wanted=/usr/bin/python3 ;;
+	*) wanted=python$(cat "$root/.python-version") ;;
+esac
+python=$(interpreter "$wanted" || interpreter python3)
+installer=$root/build/venv/pip-${python##*/}
 
 # once FUNCTION DIR PACKAGE ...: calls the function with the other arguments, unless it has filled DIR with these packages before.
 # An environment does not survive a move or another version of Python, so it is made again then.
