@@ -136,7 +136,7 @@ if wanted install; then
 	exit 0
 fi
 if wanted variant; then
-	if command -v java >/dev/null && python=$(venv spark4) && driver=$(jar org.postgresql:postgresql:42.7.4) &&
+	if command -v java >/dev/null && python=$(venv spark4) && driver=$(jar org.postgresql:postgresql:42.7.15) &&
 		iceberg=$(jar org.apache.iceberg:iceberg-spark-runtime-4.1_2.13:1.12.0); then
 		step variant variant "$python" "$iceberg:$driver" "$(venv duckdb-reader)"
 	else
@@ -240,7 +240,7 @@ iceberg_jar() {
 }
 spark_jars() {
 	local iceberg sqlite postgresql
-	iceberg=$(iceberg_jar "$1") && sqlite=$(jar org.xerial:sqlite-jdbc:3.46.1.3) && postgresql=$(jar org.postgresql:postgresql:42.7.4) &&
+	iceberg=$(iceberg_jar "$1") && sqlite=$(jar org.xerial:sqlite-jdbc:3.46.1.3) && postgresql=$(jar org.postgresql:postgresql:42.7.15) &&
 		echo "$iceberg,$sqlite,$postgresql"
 }
 # Adds NAME=COMMAND to `readers`; an empty argument is a program that could not be installed.

@@ -17,7 +17,7 @@ for part; do
 	[ -f "test/clients/with_$part.py" ] || die "there is no part $part; choose from: ${all[*]}"
 done
 
-jdbc_version=42.7.4
+jdbc_version=42.7.15
 export LOGS=$OUT/test/clients JDBC_JAR=$ROOT/build/jdbc/postgresql-$jdbc_version.jar
 export SQLMESH_HOME=$LOGS/sqlmesh MAX_FORK_WORKERS=1
 

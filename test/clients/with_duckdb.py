@@ -33,18 +33,18 @@ def attached(database: str) -> Any:
 
 def ask(database: str, query: str) -> list[Any]:
     """The scanner keeps the number of pages that it first saw, unless its cache is cleared."""
-    return attached(database).execute(f"CALL pg_clear_cache(); {query}").fetchall()
+    return attached(database).execute(f"CALL postgres_clear_cache(); {query}").fetchall()
 
 
 def main(_: Path) -> None:
     in_both("GRANT SELECT ON sales, stores, latest_sales TO loader; ANALYZE events")
     check_twins("the recipe", lambda database: attached(database).fetchall())
-    check_twins("a new table", ask, "CREATE TABLE pg.digests AS SELECT i AS id, unhex(sha256(i::text)) AS digest FROM range(400000) AS r (i)")
+    check_twins("a new table", ask, "CREATE TABLE pg.digests AS SELECT i AS id, unhex(sha256(i::text)) AS digest FROM range(400000) AS r (i); SELECT count(*) FROM pg.digests")
     sql("SELECT bifang.flush('digests')")
     in_both("ANALYZE digests")
     check("the new table's kind", kinds("digests"), "f")
     check("the new table is larger than a task", sql("SELECT max(bytes) FROM bifang.table_size('digests')")[0] > TASK_BYTES, True)
-    check_twins("an insert", ask, "INSERT INTO pg.digests VALUES (-1, NULL)")
+    check_twins("an insert", ask, "INSERT INTO pg.digests VALUES (-1, NULL); SELECT count(*) FROM pg.digests")
     for query in QUERIES:
         check_twins(query, ask, query)
     check_twins("many small tasks", ask, f"SET pg_pages_per_task = 20; {QUERIES[0]}")
