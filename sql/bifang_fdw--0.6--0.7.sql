@@ -59,8 +59,8 @@ CREATE TRIGGER guard_restore BEFORE INSERT ON bifang.stored_file FOR EACH STATEM
 
 COMMENT ON FUNCTION bifang.lag_danger(regclass) IS
 	'Returns a row if an engine''s rows violate a constraint, or if a mirror or a feed has an alert. The view bifang.lag uses it.';
-COMMENT ON COLUMN bifang.lag.problem IS 'A conflict with an outside catalog, a violated constraint, a fault of a mirror or consumer, or why the table could not be examined.';
-COMMENT ON COLUMN bifang.lag.alert IS 'NULL if all is well, else stopped, starved, overdue, violated, differs, stale, lost or behind.';
+COMMENT ON COLUMN bifang.lag.problem IS 'A conflict with an outside catalog, a fault of a mirror or consumer, or why the table could not be examined.';
+COMMENT ON COLUMN bifang.lag.alert IS 'NULL if all is well, else stopped, starved, overdue, differs, stale, lost or behind.';
 
 -- Preloading --------------------------------------------------------------------------------------
 
@@ -431,6 +431,17 @@ BEGIN
 	END LOOP;
 END $$;
 ALTER TABLE bifang.iceberg_namespace_properties ENABLE ALWAYS TRIGGER guard_row;
+
+-- The rows of other engines -----------------------------------------------------------------------
+
+CREATE FUNCTION bifang.guard_rows() RETURNS trigger
+	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_guard_rows';
+COMMENT ON FUNCTION bifang.guard_rows() IS
+	'Trigger that refuses commits of other engines whose rows violate a key or a constraint.';
+REVOKE ALL ON FUNCTION bifang.guard_rows() FROM PUBLIC;
+CREATE TRIGGER guard_rows AFTER UPDATE ON bifang.iceberg_tables
+	FOR EACH ROW EXECUTE FUNCTION bifang.guard_rows();
+ALTER TABLE bifang.iceberg_tables ENABLE ALWAYS TRIGGER guard_rows;
 
 -- Dumps with rows ---------------------------------------------------------------------------------
 

@@ -102,7 +102,15 @@ REVOKE ALL ON FUNCTION bifang.guard_log() FROM PUBLIC;
 CREATE TRIGGER guard_log AFTER UPDATE OR DELETE ON bifang.iceberg_tables
 	FOR EACH ROW EXECUTE FUNCTION bifang.guard_log();
 
-ALTER TABLE bifang.iceberg_tables ENABLE ALWAYS TRIGGER guard_deletes, ENABLE ALWAYS TRIGGER guard_log;
+CREATE FUNCTION bifang.guard_rows() RETURNS trigger
+	LANGUAGE C VOLATILE AS 'MODULE_PATHNAME', 'bifang_guard_rows';
+COMMENT ON FUNCTION bifang.guard_rows() IS
+	'Trigger that refuses commits of other engines whose rows violate a key or a constraint.';
+REVOKE ALL ON FUNCTION bifang.guard_rows() FROM PUBLIC;
+CREATE TRIGGER guard_rows AFTER UPDATE ON bifang.iceberg_tables
+	FOR EACH ROW EXECUTE FUNCTION bifang.guard_rows();
+
+ALTER TABLE bifang.iceberg_tables ENABLE ALWAYS TRIGGER guard_deletes, ENABLE ALWAYS TRIGGER guard_log, ENABLE ALWAYS TRIGGER guard_rows;
 
 -- Who owns directories and catalogs ---------------------------------------------------------------
 -- A server is known by its oid, which has a meaning in this database alone. Where origin names another
@@ -2232,7 +2240,7 @@ COMMENT ON COLUMN bifang.lag.topic_offsets IS 'Records that wait in the topics t
 COMMENT ON COLUMN bifang.lag.beyond IS 'The lag limit that is exceeded.';
 COMMENT ON COLUMN bifang.lag.failing IS 'Jobs that fail or are blocked, with their reasons, and the next attempt.';
 COMMENT ON COLUMN bifang.lag.retry_at IS 'Jobs that fail or are blocked, with their reasons, and the next attempt.';
-COMMENT ON COLUMN bifang.lag.problem IS 'A conflict with an outside catalog, a violated constraint, a fault of a mirror or consumer, or why the table could not be examined.';
+COMMENT ON COLUMN bifang.lag.problem IS 'A conflict with an outside catalog, a fault of a mirror or consumer, or why the table could not be examined.';
 COMMENT ON COLUMN bifang.lag.unpublished_rows IS 'Inserts and deletes that other engines do not see yet, and the age of the oldest.';
 COMMENT ON COLUMN bifang.lag.unpublished_age IS 'Inserts and deletes that other engines do not see yet, and the age of the oldest.';
 COMMENT ON COLUMN bifang.lag.worker IS 'running, not running, standby, or off by the option worker.';
@@ -2242,7 +2250,7 @@ COMMENT ON COLUMN bifang.lag.mirror_lag_bytes IS 'As lag_bytes and wal_bytes of 
 COMMENT ON COLUMN bifang.lag.mirror_wal_bytes IS 'As lag_bytes and wal_bytes of bifang.mirrors.';
 COMMENT ON COLUMN bifang.lag.warnings IS 'Warnings of ingests, newest first, and the time of the newest.';
 COMMENT ON COLUMN bifang.lag.warned_at IS 'Warnings of ingests, newest first, and the time of the newest.';
-COMMENT ON COLUMN bifang.lag.alert IS 'NULL if all is well, else stopped, starved, overdue, violated, differs, stale, lost or behind.';
+COMMENT ON COLUMN bifang.lag.alert IS 'NULL if all is well, else stopped, starved, overdue, differs, stale, lost or behind.';
 COMMENT ON COLUMN bifang.lag.consumer_age IS 'The greatest age in bifang.consumers.';
 COMMENT ON COLUMN bifang.lag.outage_since IS 'Since when the store or outside catalog has not answered.';
 GRANT SELECT ON bifang.lag TO PUBLIC;

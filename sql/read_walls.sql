@@ -139,14 +139,13 @@ INSERT INTO t VALUES (4);
 SELECT count(*) AS mine, count(*) FILTER (WHERE objsubid = -16639 AND mode = 'ExclusiveLock' AND granted) AS ledger FROM pg_locks
 	WHERE locktype = 'advisory' AND pid = pg_backend_pid();
 ROLLBACK;
--- FOR UPDATE locks current rows, and warns of others, also in a prepared statement.
+-- FOR UPDATE locks current rows, and refuses to lock only others.
 SELECT count(*) FROM (SELECT * FROM t FOR UPDATE) AS locked;
 SELECT FROM bifang.flush('t');
 CREATE FOREIGN TABLE t_main (i int) SERVER walls OPTIONS ("table" 't', ref 'main');
-PREPARE locking AS SELECT count(*) FROM (SELECT FROM t_main FOR SHARE) AS locked;
-EXECUTE locking;
-EXECUTE locking;
+SELECT failure('SELECT FROM t_main FOR SHARE');
+SELECT count(*) FROM (SELECT FROM t, t_main FOR SHARE) AS locked;
 DROP FOREIGN TABLE t_main;
 SET bifang.ref = 'main';
-SELECT count(*) FROM (SELECT * FROM t FOR UPDATE) AS locked;
+SELECT failure('SELECT * FROM t FOR UPDATE');
 RESET bifang.ref;

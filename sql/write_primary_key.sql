@@ -235,7 +235,6 @@ SELECT ftoptions FROM pg_foreign_table WHERE ftrelid = 'late'::regclass;
 CREATE FOREIGN TABLE padded (k char(3)) SERVER pk;
 SELECT bifang.set_primary_key('padded', 'k');
 INSERT INTO padded VALUES ('a');
-ALTER FOREIGN TABLE padded OPTIONS (DROP primary_key);
 SELECT bifang.rename_table('pk', 'pk', 'padded', 'pk', 'renamed');
 SELECT failure($$INSERT INTO padded VALUES ('a')$$);
 ALTER FOREIGN TABLE padded ALTER k TYPE char(6);

@@ -173,10 +173,6 @@
 	X(on_conflict, "on_conflict", ON_CONFLICT, ON_TABLE, \
 	  VALUE("error"), ANYONE, LAKES, \
 	  "What INSERT and COPY do with a row whose primary key already exists.")                      \
-	X(check_commits, "check_commits", BOOL, ON_SERVER | ON_TABLE, \
-	  VALUE("false"), ANYONE, LAKES, \
-	  "Refuses an engine's commit to the REST catalog if its rows violate the key or a "           \
-	  "constraint.")                                                                               \
 	X(key_column, "key_column", TEXT, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, LAKES, \
 	  "Column that gets an index for look-ups.")

@@ -21,6 +21,7 @@ from check import KILLS, LOGS, WORK, Engine, Program, check_table, java, server,
 from read_all import check
 
 STATEMENTS = int(os.environ.get("REST_STATEMENTS", "50"))
+UPSERT_SECONDS = int(os.environ.get("REST_UPSERT_SECONDS", "600"))
 FIRST_ROWS = 5000
 KEY = "primary_key 'id'"
 
@@ -72,6 +73,8 @@ PAIRS = [
     ("delete", "DELETE FROM {t} WHERE id = {id}; UPDATE {t} SET v = 1 WHERE id = {id} + 1", True),
     ("delete", "UPDATE {t} SET v = 1 WHERE id = {id}", False),
     ("update", "UPDATE {t} SET v = 1 WHERE id = {id}", False),
+    ("update", "DELETE FROM {t} WHERE id = {id}", False),
+    ("merge", "DELETE FROM {t} WHERE id = {id}", False),
 ]
 BETWEEN = {
     "nothing": "SELECT",
@@ -96,15 +99,14 @@ def commit_after(engine: Engine, table: str, kind: str, id: int, meanwhile: str)
 
 def orders(engine: Engine) -> None:
     is_duckdb = engine.name == "duckdb"
-    # PyIceberg writes no table of format version 3, and its update is a delete and an unrelated insert.
-    pairs = [*PAIRS, *[("update", "DELETE FROM {t} WHERE id = {id}", False)] * is_duckdb]
+    # PyIceberg writes no table of format version 3.
     for layout in list(LAYOUTS)[: 4 if is_duckdb else 3]:
         table, ids = f"{engine.name}_orders_{layout}", itertools.count(1, 3)
         create(table, 100, "worker 'false'", *LAYOUTS[layout])
         sql("SELECT bifang.set_property(%s, 'commit.retry.num-retries', '0')", table)
         if layout == "v3":
             sql("SELECT bifang.set_property(%s, 'format-version', '3')", table)
-        for (kind, ours, succeeds), between in itertools.product(pairs, BETWEEN):
+        for (kind, ours, succeeds), between in itertools.product(PAIRS, BETWEEN):
             id = next(ids)
             meanwhile = on_both(table, ours.replace("{id}", str(id))) + "; " + BETWEEN[between].format(t=table)
             error, when = commit_after(engine, table, kind, id, meanwhile), f"after the {kind} beside `{ours}` and {between}"
@@ -125,6 +127,13 @@ def orders(engine: Engine) -> None:
     change_twin(table, "insert", 1)
     compare(engine, table, "after it")
     if is_duckdb:
+        for id, between in enumerate(BETWEEN, 97):
+            keyed = "duckdb_orders_keyed"
+            check("DuckDB changes a key", engine.run(f"BEGIN; UPDATE lake.public.{keyed} SET id = 5000 WHERE id = {id}").get("error"), None)
+            for text in on_both(keyed, f"DELETE FROM {{t}} WHERE id = {id}"), *BETWEEN[between].format(t=keyed).split("; "):
+                sql(text)
+            check(f"a changed key conflicts with a DELETE and {between}", "PostgreSQL" in engine.run("COMMIT").get("error", ""), True)
+            compare(engine, keyed, "after that")
         error = commit_after(engine, table, "update", 1, on_both(table, "TRUNCATE {t}"))
         check("an update conflicts with an unflushed TRUNCATE", "PostgreSQL" in (error or ""), True)
         compare(engine, table, "after that")
@@ -301,3 +310,35 @@ def beside_flink(program: Program) -> None:
     finally:
         stream.kill()
         stream.wait()
+
+
+def flink_upserts() -> None:
+    """Both sides upsert the key of the present moment. PostgreSQL also has one such transaction open at all times, and changes recent keys."""
+    table, output, origin = "flink_upserts", WORK / "upserts.txt", int(time.time() * 1000)
+    chance, ours, samples = random.Random(5), set(), []
+
+    def upsert_of(age: int) -> str:
+        id = (int(time.time() * 1000) - origin) // 20 - age
+        ours.add(id)
+        return f"INSERT INTO {table} AS t VALUES ({id}, 1) ON CONFLICT (id) DO UPDATE SET v = abs(t.v) + 1"
+
+    def upsert(run: Callable[[str], None]) -> None:
+        run(upsert_of(chance.choice([0, chance.randrange(300)])))
+
+    def transaction(run: Callable[[str], None]) -> None:
+        run(f"BEGIN; {upsert_of(chance.randrange(150))}; SELECT pg_sleep(0.1); COMMIT")
+
+    def sample(_: Callable[[str], None]) -> None:
+        samples.extend(sql(f"SELECT count(*) - count(DISTINCT id) FROM {table}")[0])
+
+    sql(f"CREATE TABLE {table} (id int PRIMARY KEY, v int) USING bifang; GRANT SELECT, INSERT, UPDATE, DELETE ON {table} TO engine")
+    with open(output, "w") as ids, open(LOGS / "flink.log", "a") as log, at_rate(upsert, 20), at_rate(transaction, 10), at_rate(sample, 1):
+        command = [*java("Upserts", "flink"), table, str(origin), str(UPSERT_SECONDS)]
+        job = subprocess.run(command, stdout=ids, stderr=log, timeout=2 * UPSERT_SECONDS + 300, check=False)
+    theirs = {int(line) for line in output.read_text().split()}
+    print(f"  Flink wrote {len(theirs)} keys and PostgreSQL {len(ours)}, of which both wrote {len(theirs & ours)}", flush=True)
+    check(f"Flink ends without a restart; see {LOGS}/flink.log", job.returncode, 0)
+    check("the two sides have met", len(theirs & ours) > UPSERT_SECONDS, True)
+    check("doubled keys in any query", set(samples), {0})
+    check("each key of either side is there once", sorted(id for (id,) in sql(f"SELECT id FROM {table}")) == sorted(theirs | ours), True)
+    check_table(table)

@@ -42,7 +42,7 @@ COMMITS, KILLS = int(os.environ.get("REST_COMMITS", "200")), int(os.environ.get(
 STEPS = os.environ.get("STEPS", "reads documents protocol repairs writes columns orders beside crashes tokens").split()
 PATIENCE_SECONDS = 300
 TOKEN_SECONDS = 15
-JAVA = ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "--add-opens=java.base/java.util=ALL-UNNAMED", "--add-opens=java.base/java.lang=ALL-UNNAMED"]
+JAVA = ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", *(f"--add-opens=java.base/java.{name}=ALL-UNNAMED" for name in ("util", "lang", "nio"))]
 UMASK = "<configuration><property><name>fs.permissions.umask-mode</name><value>007</value></property></configuration>"
 
 # The statements of each engine. {t} is a table (id, v), and {id} is one of the engine's own rows, which are negative.
@@ -554,6 +554,8 @@ def run_part(name: str, program: Program) -> None:
         pipelines.run(name)
     elif name == "keys":
         keys()
+    elif name == "upserts":
+        beside.flink_upserts()
     elif name == "flink":
         if "crashes" in STEPS:
             flink(program)

@@ -98,21 +98,26 @@ def rows(engine: Engine) -> None:
     def error(statement: str, key: int) -> str:
         return engine.run(statement.format(t=table, id=key)).get("error", "")
 
-    def alert() -> str:
-        return sql("SELECT alert FROM bifang.lag WHERE table_name = %s", table)[0][0]
-
-    insert, delete = CHANGES[engine.name]["insert"], CHANGES[engine.name]["delete"]
-    sql(f"CREATE TABLE {table} (id int PRIMARY KEY CHECK (id > 0), v int) USING bifang WITH (check_commits); GRANT ALL ON {table} TO engine")
+    insert = CHANGES[engine.name]["insert"]
+    sql(f"CREATE TABLE {table} (id int PRIMARY KEY CHECK (id > 0), v int) USING bifang; GRANT ALL ON {table} TO engine")
     sql(f"INSERT INTO {table} VALUES (1, 0), (2, 0)")
     with inserts(table):
         check(f"{engine.name} is told of a duplicate key", "(id)=(1)" in error(insert, 1), True)
         check("and of a violated check", f"{table}_id_check" in error(insert, 0), True)
         check("valid changes pass", error(insert, 3) + error(UPDATE[engine.name], 2), "")
-    sql(f"ALTER TABLE {table} RESET (check_commits)")
-    for key in 0, 1:
-        check("without the option there is an alert", (error(insert, key), alert()), ("", "violated"))
-        check("until the engine deletes the rows", (error(delete, key), alert()), ("", None))
+    check("the refused rows are not there", sql(f"SELECT id FROM {table} WHERE id < 4 ORDER BY id"), [(1,), (2,), (3,)])
     check_table(table)
+
+
+def rewritten(engine: Engine) -> None:
+    """Row 2 is not flushed when the table is written again."""
+    sql("CREATE TABLE rewritten USING bifang AS SELECT 1 AS id; GRANT SELECT ON rewritten TO engine")
+    [(snapshot,)] = sql("SELECT snapshot_id FROM bifang.flush('rewritten')")
+    for statement in "INSERT INTO rewritten VALUES (2)", "ALTER TABLE rewritten ADD c bool DEFAULT false", "INSERT INTO rewritten VALUES (3)":
+        sql(statement)
+    answer = engine.run(f"catalog.load_table('public.rewritten').incremental_append_scan(from_snapshot_id_exclusive={snapshot}).to_arrow()")
+    check("a rewrite adds no row to an incremental read, and hides none", answer.get("error") or sorted(row[0] for row in answer["rows"]), [2, 3])
+    check_table("rewritten")
 
 
 def run(engine: Engine) -> None:
@@ -121,6 +126,7 @@ def run(engine: Engine) -> None:
         rows(engine)
     if engine.name == "pyiceberg":
         nested(engine)
+        rewritten(engine)
     if engine.name == "duckdb":
         undo(engine)
         repartitioned(engine)

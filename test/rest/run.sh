@@ -1,11 +1,12 @@
 #!/bin/bash
 # Real clients against bifang_rest, all on loopback: `make test-rest`. Not part of `make test`.
-#   test/rest/run.sh [part ...]     kit pyiceberg duckdb clickhouse history spark trino flink keys dbt dlt; default: all
+#   test/rest/run.sh [part ...]     kit pyiceberg duckdb clickhouse history spark trino flink upserts keys dbt dlt; default: all
 #   test/rest/run.sh quick          the first five, with 20 commits: for CI
 #   test/rest/run.sh together       the features together on MinIO, for DURATION seconds (3600), with PAUSE seconds between steps (3)
 #   REST_COMMITS                    how many commits each engine must see (200)
 #   REST_STATEMENTS                 how many statements each engine runs beside PostgreSQL's writes (50)
 #   REST_LOADS                      how many flushes for loads PyIceberg reads incrementally (160)
+#   REST_UPSERT_SECONDS             how long Flink and PostgreSQL upsert the same new keys (600)
 #   REST_KILLS                      how often the server or the program is killed under each writing engine (8)
 #   REST_LOSSES                     which files of a commit are lost before a repair: all data deletes manifests list
 #   STEPS                           only these steps of an engine: reads documents protocol repairs writes columns orders beside crashes tokens
@@ -21,7 +22,7 @@ if [ "$*" = quick ]; then
 	export REST_LOSSES=${REST_LOSSES:-all} REST_COMMITS=${REST_COMMITS:-20} REST_KILLS=${REST_KILLS:-2} REST_STATEMENTS=${REST_STATEMENTS:-20}
 	set -- kit pyiceberg duckdb clickhouse history
 fi
-[ $# -gt 0 ] || set -- kit pyiceberg duckdb clickhouse history spark trino flink keys dbt dlt
+[ $# -gt 0 ] || set -- kit pyiceberg duckdb clickhouse history spark trino flink upserts keys dbt dlt
 export TRINO_HOME=${TRINO_HOME:-$PEERS/trino/opt/trino-server}
 
 install_engines || skip "PyIceberg, DuckDB and ClickHouse cannot be installed"
@@ -32,7 +33,7 @@ for part in "$@"; do
 				org.junit.jupiter:junit-jupiter:5.13.4 org.junit.platform:junit-platform-launcher:1.13.4 org.assertj:assertj-core:3.27.3 \
 				org.slf4j:slf4j-nop:2.0.17 "${hadoop[@]}"
 			;;
-		flink)
+		flink | upserts)
 			jars flink org.apache.iceberg:iceberg-flink-runtime-1.20:1.10.0 "${hadoop[@]}" \
 				org.apache.flink:flink-{clients,streaming-java,table-runtime,table-common,table-api-java-bridge}:1.20.1 \
 				org.apache.flink:flink-{connector-files,connector-base,metrics-dropwizard}:1.20.1

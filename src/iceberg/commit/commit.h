@@ -52,6 +52,8 @@ typedef struct BfIceLedgerFacts
 	/* Main's head has the deletes that belong to these rows, and nobody has seen it yet. Time
 	 * travel by timestamp will never stop at it. */
 	bool complete_deletes;
+	/* The rows are old ones that ALTER TABLE has written again, so main gets an `overwrite`. */
+	bool are_rewritten;
 } BfIceLedgerFacts;
 
 /* Rows of logical files that are Parquet now. In one metadata file `main` gets an `append` snapshot

@@ -11,8 +11,9 @@
  * deleted ones aside. So neither a logical file that was moved already nor one that was left out
  * goes unnoticed.
  *
- * Main's snapshot is always an `append`, because incremental readers pass over every other kind. So
- * a flush publishes its deletes in a snapshot of their own, just before this one.
+ * Main's snapshot is an `append`, because incremental readers pass over every other kind. So
+ * a flush publishes its deletes in a snapshot of their own, just before this one. Only the rows
+ * that ALTER TABLE writes again are an `overwrite`, since those readers have had them.
  */
 #include "base/sort.h"
 #include "iceberg/commit/commit_internal.h"
@@ -241,7 +242,9 @@ end_main(Moved *m, BfError *err)
 	json_t *summary;
 
 	BF_TRY(bfi_commit_add_manifests(c, c->main_id, err));
-	BF_TRY(bfi_main_end(c, "append", &summary, err));
+	BF_TRY(bfi_main_end(c, m->ledgers.are_rewritten ? "overwrite" : "append", &summary, err));
+	if (m->ledgers.are_rewritten)
+		BF_TRY(bfi_json_set(summary, BF_ICE_REWRITE, json_string("true"), err));
 	return m->ledgers.complete_deletes ? unlog_deletes(c, err) : BF_OK;
 }
 

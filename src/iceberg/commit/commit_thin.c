@@ -276,7 +276,7 @@ operation_of(const BfIceSnapshot *s)
 
 	if (s->operation == NULL || strcmp(s->operation, "overwrite") != 0 ||
 		bf_ice_summary(s, BF_ICE_THINNED) == NULL || bf_ice_summary(s, BF_ICE_WRITER) == NULL ||
-		bf_ice_is_barrier(s) || bf_ice_is_joined(s))
+		bf_ice_is_barrier(s) || bf_ice_is_joined(s) || bf_ice_summary(s, BF_ICE_REWRITE) != NULL)
 		return s->operation;
 	if (bf_ice_summary(s, BF_ICE_CHANGES) != NULL)
 		return "delete";

@@ -11,6 +11,8 @@
 
 /* In summaries of all that we commit to main with files. */
 #define BF_ICE_WRITER "bifang.writer"
+/* In the summary of the `overwrite` that has the rows which ALTER TABLE has written again. */
+#define BF_ICE_REWRITE "bifang.rewrite"
 
 /* In summaries of the snapshots that maintenance jobs made. Only these are thinned. */
 #define BF_ICE_ROUTINE "bifang.routine"

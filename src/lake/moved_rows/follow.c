@@ -4,6 +4,7 @@
  * Files that were added after the change are searched first. Older files and the log are searched
  * only for rows that no delete of another engine can explain.
  */
+#include "iceberg/spec/shared.h"
 #include "lake/moved_rows/internal.h"
 
 #include "base/minmax.h"
@@ -59,12 +60,26 @@ may_be_older(const BfiCandidate *s)
 							   s->returned.n > 0 || s->record.file_sequence > s->seen);
 }
 
+/*
+ * May the engine have updated a row that it has taken away? `updates` is what a summary says. In
+ * our own catalog a doubt only costs the engine another try, so an update that changes the key
+ * counts, and so does a delete with an append, which is PyIceberg's upsert. In an outside catalog
+ * the commit stands, and a row under another key counts as a new row.
+ */
+static bool
+may_be_updated(const BfFollow *f, const BfiCandidate *s, BfDigestKind kind, bool updates)
+{
+	if (bf_ice_is_local_copy(f->in.table->metadata))
+		return updates && kind != BF_DIGEST_KEY;
+	return updates || s->others.appends;
+}
+
 /* Without a key, only the other engine's snapshots tell a delete from an update. */
 static void
 settle_missing(BfFollow *f, const BfiCandidate *s)
 {
 	if (s->change->is_update || !bf_ice_others_change_rows(&s->others) || s->was_set_back ||
-		s->returned.n > 0 || (s->record.scheme.kind != BF_DIGEST_KEY && s->others.updates))
+		s->returned.n > 0 || may_be_updated(f, s, s->record.scheme.kind, s->others.updates))
 		add_conflict(f, s);
 }
 
@@ -307,7 +322,7 @@ ask_history(BfFollow *f, Group *g, int64_t seen, BfError *err)
 		if (w->deleter == NULL)
 			continue;
 		if (w->of->change->is_update ||
-			(g->scheme.kind != BF_DIGEST_KEY && bf_ice_updates_rows(w->deleter)))
+			may_be_updated(f, w->of, g->scheme.kind, bf_ice_updates_rows(w->deleter)))
 		{
 			w->of->others.culprit = w->deleter;
 			add_conflict(f, w->of);

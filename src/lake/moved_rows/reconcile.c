@@ -324,12 +324,11 @@ search(Reconciling *r, State *s, BfError *err)
 	return BF_OK;
 }
 
-/* Without a key, only the snapshot's summary tells an update from a delete. */
+/* An update can change the key too, so only the snapshot's summary tells it from a delete. */
 static BfStatus
 settle_displaced(Reconciling *r, BfError *err)
 {
-	const bool may_update_any =
-		r->scheme->kind != BF_DIGEST_KEY && bf_ice_updates_rows(r->engine.snapshot);
+	const bool may_update_any = bf_ice_updates_rows(r->engine.snapshot);
 
 	BF_TRY(bfi_follow_sort(bf_arena_host(r->arena), r->displaced, r->n_displaced,
 						   sizeof *r->displaced, compare_displaced, err));

@@ -22,9 +22,11 @@
 #include "pg/catalog/restoring.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/archive.h"
+#include "pg/catalog/tables/bound.h"
 #include "pg/catalog/tables/catalog_reads.h"
 #include "pg/catalog/tables/ownership.h"
 #include "pg/catalog/travel.h"
+#include "pg/catalog/work/suspects.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -203,6 +205,18 @@ nulls_may_break(const TupleConstr *c, List *query)
 	return false;
 }
 
+static bool
+has_unchecked_rows(const BifangOptions *o)
+{
+	BifangLakeTable row;
+
+	if (!bifang_options_show_present(o) || o->ns == NULL || o->table == NULL)
+		return false;
+	return bifang_options_outside(o) ||
+		   (bifang_suspects_exist(SnapshotSelf) && bifang_find_named(o, &row) &&
+			bifang_suspects(row.id, SnapshotSelf, &(int64){0}) != NIL);
+}
+
 bool
 bifang_may_break_constraints(Oid relid, List *query)
 {
@@ -213,9 +227,14 @@ bifang_may_break_constraints(Oid relid, List *query)
 	BifangOptions o;
 
 	relation_close(rel, NoLock);
-	if (!has_constraint && !(has_bounds && bifang_travel_is_on()))
+	if (!has_constraint && !has_bounds)
 		return false;
 	bifang_options_get(relid, &o);
+	/* UPDATE and DELETE must find the violating rows that no commit's check has kept out. */
+	if ((has_bounds || c->num_check > 0 || nulls_may_break(c, query)) && has_unchecked_rows(&o))
+		return true;
+	if (!has_constraint && !bifang_travel_is_on())
+		return false;
 	/* The writer does not check a second name's constraints. */
 	if (has_constraint && bifang_is_second_name(&o, &(BifangLakeTable){0}))
 		return true;

@@ -27,6 +27,7 @@
 #include "pg/ddl/tables/dumped_readers.h"
 #include "pg/ddl/tables/probe.h"
 #include "pg/ddl/utility/utility.h"
+#include "pg/dml/constraints/unchecked.h"
 #include "pg/dml/hooks.h"
 #include "pg/facade/calls.h"
 #include "pg/facade/hints.h"
@@ -281,6 +282,7 @@ start_executor(QueryDesc *query, int eflags)
 	if (early != NULL)
 		bifang_run_usage(query) = early;
 	bifang_check_past(query);
+	bifang_check_unchecked(query);
 }
 
 static void

@@ -152,7 +152,7 @@ static void
 begin_insert(ModifyTableState *mtstate, ResultRelInfo *rri, const List *planned)
 {
 	const ModifyTable *plan = (const ModifyTable *) mtstate->ps.plan;
-	const BifangKeyUse use = key_use_of(plan);
+	BifangKeyUse use = key_use_of(plan);
 	EState *estate = mtstate->ps.state;
 	BifangModify *m = begin_sink(estate, rri);
 	const bool to_lake = m == NULL;
@@ -164,6 +164,9 @@ begin_insert(ModifyTableState *mtstate, ResultRelInfo *rri, const List *planned)
 		check_returning(plan, rri->ri_RelationDesc);
 	if (to_lake)
 		guard = bifang_modify_guard(m, estate, rri, use);
+	/* Without a key no row conflicts. */
+	if (to_lake && use == BIFANG_KEY_DO_NOTHING && guard == NULL)
+		use = BIFANG_KEY_INSERT;
 	if (use != BIFANG_KEY_INSERT && use != BIFANG_KEY_UPDATE && guard == NULL)
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("ON CONFLICT is not supported on foreign table \"%s\"",

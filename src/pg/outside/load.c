@@ -5,6 +5,8 @@
 #include "iceberg/serve/validate.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/walls.h"
+#include "pg/catalog/work/suspects.h"
+#include "pg/dml/constraints/unchecked.h"
 #include "pg/outside/internal.h"
 
 #include "access/xlog.h"
@@ -304,6 +306,8 @@ bifang_outside_store(const BifangTable *t, BfArena *a, const BfIceLocalCopy *loc
 			(errmsg("lake table %s.%s has unflushed rows that its catalog's new schema may not fit",
 					t->row.ns, t->row.name),
 			 errdetail("They have NULL in each column that has got an incompatible type.")));
+	bifang_suspect_store(t->row.id,
+						 bifang_first_unchecked(t->ice->metadata, local->table.metadata));
 	BIFANG_CALL(bf_ice_local_save, a, local, &s.path);
 	(void) bifang_commit_run(&(BifangCommitter){.prepare = prepare_storing, .arg = &s});
 }

@@ -17,8 +17,10 @@
 #include "iceberg/table/table.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/store/access.h"
+#include "pg/catalog/work/suspects.h"
 #include "pg/ddl/tables/automatic.h"
 #include "pg/dml/change/turn.h"
+#include "pg/dml/constraints/commits.h"
 #include "pg/rest/history.h"
 #include "pg/rest/rebase.h"
 #include "pg/rest/statements.h"
@@ -37,6 +39,9 @@ typedef struct Commit
 	BfIceRebase *rebase; /* NULL unless the request has to go on top of our snapshots */
 	BfError conflict;	 /* why it has to */
 	BfIceSince on_main;	 /* the snapshots that it adds to main */
+	bool is_by_values;	 /* see deletes_by_values() */
+	BifangRest *rest;
+	Oid writer; /* the foreign table that writes the table; may be InvalidOid */
 
 	/* The table's state afterwards. */
 	int64 table_id;
@@ -47,6 +52,7 @@ typedef struct Commit
 static void
 create_staged(BifangRest *r, Commit *c)
 {
+	const BifangRestTable *t;
 	BfIceUpdated updated;
 	BfError err = {0};
 
@@ -55,6 +61,10 @@ create_staged(BifangRest *r, Commit *c)
 					  &err);
 	c->metadata = updated.metadata;
 	c->metadata_path = bifang_rest_add_table(r, c->name, updated.metadata).metadata_location;
+	t = bifang_rest_open(r, c->name);
+	/* Only identifier fields have not been compared with the rows yet. */
+	if (bifang_suspects(t->table.row.id, NULL, &(int64){0}) != NIL)
+		bifang_rest_check_all_rows(r, &t->table, t->writer);
 }
 
 /* An automatic table alone does not count, because an engine gets one without asking for it. */
@@ -160,6 +170,14 @@ static const char move_pointer_sql[] =
 	"UPDATE bifang.iceberg_tables SET previous_metadata_location = "
 	"metadata_location, metadata_location = $2 WHERE table_id = $1::bigint";
 
+static void
+update_pointer(void *arguments)
+{
+	const char *const *values = arguments;
+
+	(void) bifang_rest_sql(move_pointer_sql, values[0], values[1], NULL);
+}
+
 static const char *
 move_pointer(BifangRest *r, const BifangLakeTable *row, BfStore *store, const BfIceMetadata *next)
 {
@@ -168,8 +186,9 @@ move_pointer(BifangRest *r, const BifangLakeTable *row, BfStore *store, const Bf
 	BIFANG_CALL(bf_ice_serve_write, r->arena, store, next, row->metadata_location, &recorded);
 	path = bifang_location(recorded, "metadata location of a lake table");
 	bifang_remove_on_abort(path, 0);
-	(void) bifang_rest_sql(move_pointer_sql, psprintf(INT64_FORMAT, row->id),
-						   bifang_catalog_stored_location(path), NULL);
+	bifang_without_row_guard(
+		update_pointer,
+		(const char *[]){psprintf(INT64_FORMAT, row->id), bifang_catalog_stored_location(path)});
 	return path;
 }
 
@@ -260,10 +279,31 @@ lock_pointer(const BifangLakeTable *row)
 	return false;
 }
 
+/* Such a commit, as of Flink's upsert, names no row that it has read, so it fits any state. */
 static bool
-adds_delete_files(BfIceSince on_main)
+deletes_by_values(BfIceSince on_main)
 {
-	return on_main.oldest != NULL && bf_ice_summary(on_main.oldest, "added-delete-files") != NULL;
+	return on_main.oldest != NULL &&
+		   bf_ice_summary(on_main.oldest, "added-equality-deletes") != NULL;
+}
+
+static bool
+deletes_by_positions(BfIceSince on_main)
+{
+	return on_main.oldest != NULL && bf_ice_summary(on_main.oldest, "added-delete-files") != NULL &&
+		   !deletes_by_values(on_main);
+}
+
+/* Returns the sequence number of the state that the engine has built on. */
+static int64
+seen_sequence(const BfIceMetadata *base, const Commit *c)
+{
+	const BfIceSnapshot *parent;
+
+	if (c->rebase == NULL || c->on_main.oldest == NULL)
+		return PG_INT64_MAX;
+	parent = bf_ice_snapshot(base, c->on_main.oldest->parent_id);
+	return parent != NULL ? parent->sequence_number : 0;
 }
 
 /* Returns false if the pointer has moved since the table was read. */
@@ -285,6 +325,8 @@ try_commit(BifangRest *r, Commit *c)
 	updated = apply_request(r, t, base, c);
 	c->metadata = updated.metadata;
 	c->table_id = row->id;
+	c->writer = t->writer;
+	c->is_by_values = deletes_by_values(c->on_main);
 	c->metadata_path = row->metadata_location;
 	if (updated.effects == 0)
 		return true;
@@ -299,7 +341,7 @@ try_commit(BifangRest *r, Commit *c)
 	if (!lock_pointer(row))
 		return false;
 	bifang_rest_forget_load(r, row->id);
-	r->row_conflict_is_final = bifang_rest_is_of_statement(r) && adds_delete_files(c->on_main);
+	r->row_conflict_is_final = bifang_rest_is_of_statement(r) && deletes_by_positions(c->on_main);
 	if (c->rebase != NULL)
 		c->metadata = updated.metadata = rebased(r, t, store, base, c);
 	/* PyIceberg would delete metadata files that backups need, if release 0.5 has made the table.
@@ -318,24 +360,49 @@ try_commit(BifangRest *r, Commit *c)
 	bifang_foreach_oid (relid, t->foreign_tables)
 		bifang_rest_follow_columns(r, relid, base, updated.metadata);
 	if (t->foreign_tables != NIL)
-		bifang_rest_check_new_rows(r, t, store, c->metadata_path);
+		bifang_rest_check_new_rows(r, t,
+								   bifang_lake_table(CurrentMemoryContext, store, c->metadata_path),
+								   seen_sequence(base, c));
 	return true;
 }
 
 static void
+commit_existing(void *commit)
+{
+	Commit *c = commit;
+
+	for (int i = 0; i < TRIES; i++)
+		if (try_commit(c->rest, c))
+			return;
+	bifang_rest_refuse(c->rest, BF_SERVE_COMMIT_FAILED,
+					   "Other commits changed table %s.%s in each of %d tries", c->name.ns,
+					   c->name.name, TRIES);
+}
+
+/* Equality deletes reach only flushed rows. If they meet others, the engine's next try would flush
+ * and commit again, and lose again to a steady writer. That try is made here, with no writer in
+ * between. */
+static void
 commit_table(BifangRest *r, Commit *c)
 {
+	ErrorData *error;
+
+	c->rest = r;
 	if (bf_ice_serve_is_creation(c->request) && !bifang_rest_lock_name(r, c->name))
 	{
 		create_staged(r, c);
 		return;
 	}
-	for (int i = 0; i < TRIES; i++)
-		if (try_commit(r, c))
-			return;
-	bifang_rest_refuse(r, BF_SERVE_COMMIT_FAILED,
-					   "Other commits changed table %s.%s in each of %d tries", c->name.ns,
-					   c->name.name, TRIES);
+	error = bifang_attempt(commit_existing, c);
+	if (error == NULL)
+		return;
+	if (!(r->has_met_writer || error->sqlerrcode == ERRCODE_T_R_SERIALIZATION_FAILURE) ||
+		!c->is_by_values || !OidIsValid(c->writer))
+		ReThrowError(error);
+	r->status = 0;
+	resetStringInfo(&r->answer);
+	bifang_rest_flush_for_commit(c->writer, c->table_id);
+	commit_existing(c);
 }
 
 void

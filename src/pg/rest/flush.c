@@ -21,8 +21,11 @@
 
 #include "pg/admin/calls/flush.h"
 #include "pg/catalog/feeds.h"
+#include "pg/dml/change/turn.h"
+#include "pg/maintain/optimize/optimize.h"
 #include "pg/server/attempt.h"
 #include "pg/server/lists.h"
+#include "pg/server/sql.h"
 #include "pg/table/owner/witness.h"
 #include "pg/table/table.h"
 #include "pg/table/unpublished.h"
@@ -134,6 +137,31 @@ flush_in_session(Oid relid)
 
 	use_database_settings();
 	bifang_flush_for_load(relid, NIL);
+	bifang_become_again(before);
+}
+
+static void
+queue_for_table(void *table_id)
+{
+	const int level = NewGUCNestLevel();
+
+	bifang_capture_set("lock_timeout", psprintf("%d", bifang_turn_brief_ms()));
+	(void) bifang_lock_table(*(const int64 *) table_id, BIFANG_TABLE_DROP);
+	AtEOXact_GUC(true, level);
+}
+
+/* The flush itself waits only for transactions that have changed rows. Short ones that insert are
+ * waited for too, because a steady writer always has one open. */
+void
+bifang_rest_flush_for_commit(Oid writer, int64 table_id)
+{
+	BifangIdentitySwitch before;
+
+	LockRelationOid(writer, BIFANG_WORK_LOCK);
+	(void) bifang_attempt(queue_for_table, &table_id);
+	before = bifang_become_owner(writer);
+	use_database_settings();
+	bifang_flush_own_rows(writer);
 	bifang_become_again(before);
 }
 

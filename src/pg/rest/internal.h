@@ -148,12 +148,15 @@ extern void bifang_rest_lock_relations(const BifangRestTable *t, const BfIceMeta
 extern void bifang_rest_follow_columns(BifangRest *r, Oid relid, const BfIceMetadata *before,
 									   const BfIceMetadata *after);
 
-/* Checks the rows that a commit has brought onto main, after the foreign tables have followed it.
- * Refuses the request, or raises an alert. See row_checks.c. */
-extern void bifang_rest_check_new_rows(BifangRest *r, const BifangRestTable *t, BfStore *store,
-									   const char *metadata_path);
-/* The same for a lake table that takes the place of another below these locked foreign tables. */
-extern void bifang_rest_check_all_rows(BifangRest *r, const BifangTable *t, const List *relids);
+/* Refuses a commit for the rows that it has brought onto main, after the foreign tables have
+ * followed it. The engine has seen the sequence numbers up to `seen`. See row_checks.c. */
+extern void bifang_rest_check_new_rows(BifangRest *r, const BifangRestTable *t,
+									   const BfIceTable *after, int64 seen);
+/* The same for a lake table that has got this locked foreign table, if any, as its writer. */
+extern void bifang_rest_check_all_rows(BifangRest *r, const BifangTable *t, Oid writer);
+/* Flushes a table within the request, and keeps its writers out until the request ends. See
+ * flush.c. */
+extern void bifang_rest_flush_for_commit(Oid writer, int64 table_id);
 
 /* Checks of the paths and properties that an engine sends. See locations.c. */
 typedef struct BifangRestDirectory

@@ -24,6 +24,7 @@ typedef struct Rebasing
 	const BfError *conflict;
 	Snapshot snap;
 	int64 first_sequence; /* the lowest number that a flush which the engine lacks can have */
+	bool engine_appends;  /* so its deletes may be half of an update, as in PyIceberg's upsert */
 } Rebasing;
 
 /* The engine can still make its commit again where we cannot read or write one of its files. */
@@ -84,7 +85,7 @@ check_contested(const Rebasing *b, const BfReconciled *rows)
 	const Published ours = published_changes(b);
 
 	for (const BfFileRows *of = rows->contested; of != NULL; of = of->next)
-		if (rows->engine_updates || count_taken(b, ours.updates, of) > 0 ||
+		if (rows->engine_updates || b->engine_appends || count_taken(b, ours.updates, of) > 0 ||
 			count_taken(b, ours.deletes, of) < bf_rows_cardinality(&of->rows))
 			bifang_rest_refuse(
 				b->request,
@@ -121,6 +122,7 @@ bifang_rest_rebase(BifangRest *r, const BifangTable *t, BfStore *store, BfIceReb
 	BfIceTable ice = *t->ice;
 	Rebasing b = {r, &table, conflict, RegisterSnapshot(GetLatestSnapshot()), PG_INT64_MAX};
 
+	b.engine_appends = (bf_ice_rebase_on_main(rebase).effects & BF_ICE_APPENDS) != 0;
 	ice.location.store = store;
 	table.ice = &ice;
 	bf_ice_rebase_write_to(rebase, store);

@@ -42,6 +42,7 @@ typedef struct BifangRest
 	/* A conflict over a row gets a status that Java does not retry. Its retry of a DELETE would
 	 * name the same positions, succeed, and miss the row's new version. */
 	bool row_conflict_is_final;
+	bool has_met_writer; /* the refusal is for a key that PostgreSQL has just written */
 
 	int status; /* the response's HTTP status */
 	const char *etag;

@@ -1,41 +1,40 @@
 /*
- * pg/rest/row_checks.c: refuses a commit for its rows (pg/ddl/columns/violations.h).
+ * pg/rest/row_checks.c: refuses a commit for its rows (pg/dml/constraints/commits.h).
  *
- * A violation gets status 400, which engines neither retry nor take for an unknown outcome.
+ * A violation gets status 400, which engines neither retry nor take for an unknown outcome. A race
+ * with a writer in PostgreSQL gets 409.
  */
 #include "pg/rest/internal.h"
 
-#include "pg/catalog/cache.h"
-#include "pg/ddl/columns/violations.h"
+#include "pg/catalog/work/suspects.h"
+#include "pg/dml/constraints/commits.h"
 
 static void
-answer_violation(BifangRest *r, const BifangLakeTable *row, BifangViolation v)
+check_commit(BifangRest *r, const BifangEngineCommit *commit)
 {
-	if (v.is_in_doubt)
-		bifang_rest_refuse(r, BF_SERVE_COMMIT_FAILED,
-						   "A transaction in PostgreSQL may be adding one of the commit's keys to "
-						   "table %s.%s. Try again.",
-						   row->ns, row->name);
+	const BifangViolation v = bifang_check_commit(commit);
+
+	r->has_met_writer = v.is_race;
 	if (v.message != NULL)
-		bifang_rest_refuse(r, BF_SERVE_BAD_REQUEST, "The commit to table %s.%s is refused: %s. %s",
-						   row->ns, row->name, v.message,
-						   v.is_of_bounds
-							   ? "Write each row into the partition that it belongs to."
-							   : "Correct the rows, or turn the table's option check_commits off.");
+		bifang_rest_refuse(r, v.is_race ? BF_SERVE_COMMIT_FAILED : BF_SERVE_BAD_REQUEST,
+						   "The commit to table %s.%s is refused: %s. %s", commit->row->ns,
+						   commit->row->name, v.message,
+						   v.is_race ? "Load the table again, and repeat the statement."
+									 : "Correct the rows, or drop the constraint.");
 }
 
 void
-bifang_rest_check_new_rows(BifangRest *r, const BifangRestTable *t, BfStore *store,
-						   const char *metadata_path)
+bifang_rest_check_new_rows(BifangRest *r, const BifangRestTable *t, const BfIceTable *after,
+						   int64 seen)
 {
-	const BfIceTable *after = bifang_lake_table(CurrentMemoryContext, store, metadata_path);
-	const BifangLakeTable *row = &t->table.row;
-
-	answer_violation(r, row, bifang_check_commit(row, t->table.ice, after, t->foreign_tables));
+	check_commit(r, &(BifangEngineCommit){&t->table.row, t->writer, t->table.ice, after, seen});
 }
 
 void
-bifang_rest_check_all_rows(BifangRest *r, const BifangTable *t, const List *relids)
+bifang_rest_check_all_rows(BifangRest *r, const BifangTable *t, Oid writer)
 {
-	answer_violation(r, &t->row, bifang_check_commit(&t->row, NULL, t->ice, relids));
+	if (!OidIsValid(writer))
+		return;
+	bifang_suspects_forget(t->row.id);
+	check_commit(r, &(BifangEngineCommit){&t->row, writer, NULL, t->ice, PG_INT64_MAX});
 }

@@ -3,6 +3,7 @@
  */
 #include "pg/rest/sql_objects.h"
 
+#include "access/relation.h"
 #include "catalog/catalog.h"
 #include "catalog/namespace.h"
 #include "catalog/pg_namespace.h"
@@ -15,7 +16,6 @@
 
 #include "pg/catalog/key/key.h"
 #include "pg/catalog/tables/subsets.h"
-#include "pg/catalog/work/warnings.h"
 #include "pg/ddl/columns/follow.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/ddl/tables/automatic.h"
@@ -23,6 +23,7 @@
 #include "pg/ddl/tables/key_name.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/tables/primary_key.h"
+#include "pg/ddl/tables/probe.h"
 #include "pg/server/attempt.h"
 #include "pg/server/sql.h"
 #include "pg/server/version.h"
@@ -193,21 +194,26 @@ bifang_rest_shows_less(Oid relid, const BfIceTable *t)
 							 bifang_subset_is_recorded(relid)));
 }
 
+static bool
+has_checks(Oid relid)
+{
+	Relation rel = relation_open(relid, AccessShareLock);
+	const int n = rel->rd_rel->relchecks;
+
+	relation_close(rel, NoLock);
+	return n > list_length(bifang_key_names(relid));
+}
+
 void
 bifang_rest_drop_relation(BifangRest *r, Oid relid, const BfIceTable *t)
 {
-	BifangOptions o;
-
-	bifang_options_get(relid, &o);
-	if (bifang_dependents_of(relid) == NULL && !o.check_commits &&
+	if (bifang_dependents_of(relid) == NULL && !has_checks(relid) &&
 		(t == NULL || !bifang_rest_shows_less(relid, t)))
 		(void) bifang_rest_try(r, run_statement,
 							   psprintf("DROP TABLE %s", bifang_qualified_name(relid)));
 }
 
 /* Keys ----------------------------------------------------------------------------------------- */
-
-#define LOST_KEY_HINT "Give the table another key with bifang.set_primary_key()."
 
 typedef struct NewKey
 {
@@ -226,22 +232,51 @@ enforce_key(void *arg)
 }
 
 void
-bifang_rest_set_key(BifangRest *r, Oid relid, const BfSchema *schema, const char *columns)
+bifang_rest_keep_key(BifangRest *r, Oid relid, const BfSchema *schema, const char *columns)
 {
 	NewKey key = {relid, schema, columns};
-	const char *lost, *message;
+	BifangOptions o;
+	ErrorData *error =
+		bifang_find_bound(relid, &o, &key.row) ? bifang_attempt(enforce_key, &key) : NULL;
+
+	if (error != NULL && bifang_error_may_pass(error))
+		ReThrowError(error);
+	if (error != NULL)
+		bifang_rest_refuse(
+			r, BF_SERVE_BAD_REQUEST,
+			"The new table cannot have the primary key (%s) of table %s: %s. Keep the "
+			"key's columns, or drop the table's option primary_key first.",
+			columns, bifang_qualified_name(relid), error->message);
+}
+
+void
+bifang_rest_take_key(BifangRest *r, Oid relid, const BfSchema *schema, const char *columns)
+{
+	NewKey key = {relid, schema, columns};
 	BifangOptions o;
 
-	if (!bifang_find_bound(relid, &o, &key.row))
-		return;
-	lost = o.primary_key != NULL ? o.primary_key : columns;
-	if (lost == NULL || (columns != NULL && bifang_rest_try(r, enforce_key, &key)))
-		return;
-	bifang_set_table_option(relid, "primary_key", NULL);
-	message = psprintf("table %s has lost its primary key (%s) through an engine's change",
-					   bifang_qualified_name(relid), lost);
-	bifang_warning_store(key.row.id, message, LOST_KEY_HINT);
-	ereport(WARNING, (errmsg("%s", message), errhint(LOST_KEY_HINT)));
+	if (bifang_find_bound(relid, &o, &key.row) &&
+		(columns == NULL || !bifang_rest_try(r, enforce_key, &key)) && o.primary_key != NULL)
+		bifang_set_table_option(relid, "primary_key", NULL);
+}
+
+static void
+check_unique(BifangRest *r, Oid relid)
+{
+	const char *doubled;
+	BifangTable t;
+	BifangKey key;
+
+	CommandCounterIncrement();
+	bifang_open_newest(relid, &t);
+	doubled = bifang_key_find(t.row.id, SnapshotSelf, &key)
+				  ? bifang_primary_key_find_duplicate(&t, &key.is)
+				  : NULL;
+	if (doubled != NULL)
+		bifang_rest_refuse(
+			r, BF_SERVE_BAD_REQUEST,
+			"The identifier fields cannot be the primary key of table %s.%s: key %s.", t.row.ns,
+			t.row.name, doubled);
 }
 
 /* A key that ALTER TABLE has declared is not the engine's, and stays. */
@@ -261,5 +296,6 @@ bifang_rest_follow_identifier(BifangRest *r, Oid relid, const BfIceMetadata *bef
 	LockRelationOid(relid, ShareRowExclusiveLock);
 	(void) bifang_lock_table(row.id, BIFANG_TABLE_DROP);
 	bifang_key_forget(row.id);
-	bifang_rest_set_key(r, relid, schema, bifang_key_text(&now, schema));
+	bifang_rest_take_key(r, relid, schema, bifang_key_text(&now, schema));
+	check_unique(r, relid);
 }

@@ -42,16 +42,18 @@ extern bool bifang_rest_rename_relation(BifangRest *r, Oid relid, BifangName to)
 extern bool bifang_rest_shows_less(Oid relid, const BfIceTable *t);
 /*
  * Drops a managed table, unless a view or another object uses it. A table that shows less or has
- * check_commits stays too, because a drop and create would otherwise pass these by.
+ * CHECK constraints stays too, because a drop and create would otherwise pass these by.
  */
 extern void bifang_rest_drop_relation(BifangRest *r, Oid relid, const BfIceTable *t);
 
-/*
- * Makes PostgreSQL enforce these columns as the key of a foreign table. If `columns` is NULL or
- * cannot be a key, the table has none afterwards. The loss of a key is a warning in bifang.lag.
- */
+/* Makes a key that was declared in SQL the key of a foreign table's new lake table, or refuses the
+ * request. The caller checks the rows. */
 extern void
-bifang_rest_set_key(BifangRest *r, Oid relid, const BfSchema *schema, const char *columns);
+bifang_rest_keep_key(BifangRest *r, Oid relid, const BfSchema *schema, const char *columns);
+/* The same for an engine's identifier fields, or the key of a table that was dropped. If `columns`
+ * is NULL or cannot be a key, the table has none afterwards. */
+extern void
+bifang_rest_take_key(BifangRest *r, Oid relid, const BfSchema *schema, const char *columns);
 /* Lets the key of an automatic table follow a commit that has changed the identifier fields. */
 extern void bifang_rest_follow_identifier(BifangRest *r, Oid relid, const BfIceMetadata *before,
 										  const BfIceMetadata *after);

@@ -10,6 +10,7 @@
 #include "utils/json.h"
 #include "utils/lsyscache.h"
 
+#include "pg/catalog/consumers.h"
 #include "pg/catalog/key/key.h"
 #include "pg/catalog/partition_changes.h"
 #include "pg/catalog/tables/bound.h"
@@ -43,6 +44,7 @@ typedef struct Former
 	const char *key;		  /* the result of declared_key() */
 	const char *declarations; /* as from bifang_declarations_of() */
 	bool is_own;			  /* the current role made the row */
+	int64 table_id;			  /* of the lake table */
 } Former;
 
 /* Returns a text that is equal for schemas whose columns have the same ids, names and types. */
@@ -113,7 +115,7 @@ static const char take_sql[] =
 	"DELETE FROM bifang.former_name WHERE catalog_name = $1 AND namespace = $2 AND table_name = $3 "
 	"RETURNING foreign_table, sql_schema, sql_name, next_namespace, next_name, fields, "
 	"dependents, CASE WHEN role = $4::oid THEN grants END, primary_key, declarations, "
-	"role = $4::oid";
+	"role = $4::oid, table_id";
 
 static List *
 take_formers(const BifangRest *r, BifangName name)
@@ -134,7 +136,8 @@ take_formers(const BifangRest *r, BifangName name)
 					  .grants = bifang_spi_text(&rows, i, 8),
 					  .key = bifang_spi_text(&rows, i, 9),
 					  .declarations = bifang_spi_text(&rows, i, 10),
-					  .is_own = DatumGetBool(bifang_spi_value(&rows, i, 11))};
+					  .is_own = DatumGetBool(bifang_spi_value(&rows, i, 11)),
+					  .table_id = DatumGetInt64(bifang_spi_value(&rows, i, 12))};
 		formers = lappend(formers, f);
 	}
 	return formers;
@@ -248,13 +251,14 @@ follow_columns(void *arg)
 	bifang_rest_follow_columns(s->request, s->relid, NULL, s->successor->ice->metadata);
 }
 
-/* An automatic table takes the successor's identifier fields as its key, if there are any. */
+/* Returns the key that was declared in SQL, if any. `f` may be NULL. */
 static const char *
-wanted_key(Oid relid, const BfIceTable *successor)
+kept_key(Oid relid, const Former *f)
 {
-	const char *own = engine_key(relid, successor);
+	const bool is_of_engine =
+		f != NULL && f->key == NULL && bifang_is_automatic(relid) && bifang_key_names(relid) == NIL;
 
-	return own != NULL ? own : bifang_table_option(relid, "primary_key");
+	return is_of_engine ? NULL : bifang_table_option(relid, "primary_key");
 }
 
 /*
@@ -269,11 +273,13 @@ show_successor(BifangRest *r, const BifangTable *successor, Oid relid, const For
 		f == NULL || strcmp(f->fields, fields_text(schema->fields, schema->n_fields)) != 0;
 	Succession s = {r, successor, relid};
 	const char *key;
+	bool has_name;
 
 	LockRelationOid(relid, differs ? AccessExclusiveLock : AccessShareLock);
 	if (!bifang_table_is_ours(relid))
 		return;
-	key = wanted_key(relid, successor->ice);
+	key = kept_key(relid, f);
+	has_name = bifang_key_names(relid) != NIL;
 	bifang_partitions_note_other_history(relid);
 	if (differs)
 	{
@@ -282,7 +288,10 @@ show_successor(BifangRest *r, const BifangTable *successor, Oid relid, const For
 	}
 	else
 		bifang_follow_new_comments(relid, successor->ice->metadata);
-	bifang_rest_set_key(r, relid, schema, key);
+	if (key != NULL && (has_name || engine_key(relid, successor->ice) == NULL))
+		bifang_rest_keep_key(r, relid, schema, key);
+	else
+		bifang_rest_take_key(r, relid, schema, engine_key(relid, successor->ice));
 }
 
 /* Returning from a renamed table --------------------------------------------------------------- */
@@ -437,7 +446,7 @@ settle_writer(BifangRest *r, BifangName name, const BifangRestTable *renamed)
 }
 
 /* The new managed table gets a former one's privileges. If it is automatic and has no key, it also
- * gets the key of a dropped one. */
+ * gets the key of a dropped one, provided that it has those columns. */
 static void
 inherit(BifangRest *r, const BifangTable *successor, Oid relid, const Former *f)
 {
@@ -448,8 +457,20 @@ inherit(BifangRest *r, const BifangTable *successor, Oid relid, const Former *f)
 	if (f->key == NULL || !is_dropped || !bifang_is_automatic(relid) ||
 		bifang_table_option(relid, "primary_key") != NULL)
 		return;
-	bifang_rest_set_key(r, relid, successor->ice->schema, f->key);
-	bifang_rest_check_all_rows(r, successor, list_make1_oid(relid));
+	bifang_rest_take_key(r, relid, successor->ice->schema, f->key);
+	bifang_rest_check_all_rows(r, successor, relid);
+}
+
+/* The consumers cannot go on in another table. They pass to it, so that they get the alert lost. */
+static void
+inherit_consumers(const Former *f, int64 table_id)
+{
+	bifang_foreach (BifangConsumer, c, f->is_own ? bifang_consumers(f->table_id, NULL) : NIL)
+	{
+		c->table_id = table_id;
+		if (bifang_consumer_find(table_id, c->name, NULL) == NULL)
+			bifang_consumer_store(c);
+	}
 }
 
 /*
@@ -499,13 +520,19 @@ bifang_rest_take_name(BifangRest *r, BifangName name, const BifangRestTable *ren
 	waiting = list_difference_oid(t->foreign_tables, brought);
 	bifang_foreach_oid (relid, waiting)
 		show_successor(r, &t->table, relid, former_of(formers, relid));
-	bifang_rest_check_all_rows(r, &t->table, waiting);
+	if (list_member_oid(waiting, t->writer))
+		bifang_rest_check_all_rows(r, &t->table, t->writer);
 	if (!OidIsValid(managed) && t->table.row.creator != NULL)
 		managed = bifang_rest_create_relation(r, &t->table.row);
 	/* A table inherits in a swap, and from a dropped table. A new scratch table does not. */
-	bifang_foreach (const Former, f, OidIsValid(managed) ? formers : NIL)
-		if (renamed != NULL || bifang_name_equal(f->bound_to, name))
+	bifang_foreach (const Former, f, formers)
+	{
+		if (renamed == NULL && !bifang_name_equal(f->bound_to, name))
+			continue;
+		inherit_consumers(f, t->table.row.id);
+		if (OidIsValid(managed))
 			inherit(r, &t->table, managed, f);
+	}
 	if (renamed == NULL)
 		return;
 	bifang_foreach (const Former, f, formers)

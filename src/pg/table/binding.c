@@ -326,3 +326,19 @@ bifang_column_dimensions(Form_pg_attribute att, Snapshot snap)
 		(void) bf_field_innermost(field, &levels);
 	return Max(levels, att->attndims);
 }
+
+int32
+bifang_column_field(const BfSchema *schema, Form_pg_attribute att)
+{
+	BifangColumnOptions options;
+
+	if (att->attisdropped)
+		return -1;
+	bifang_column_options_get(att->attrelid, att->attnum, &options);
+	if (options.meta != BF_FACT_NONE)
+		return -1;
+	return options.field_id > 0
+			   ? bf_schema_find_id(schema, options.field_id)
+			   : bf_schema_find_name(
+					 schema, bifang_to_utf8(bifang_column_name(&options, NameStr(att->attname))));
+}

@@ -46,4 +46,8 @@ extern int bifang_column_dimensions(Form_pg_attribute att, Snapshot snap);
 /* Do its options name a table of this database's catalog? */
 extern bool bifang_binding_is_own(Relation rel);
 
+/* The position in the schema of the field that a foreign table's column is bound to. Returns -1 if
+ * there is none, also for dropped columns and metadata columns. */
+extern int32 bifang_column_field(const BfSchema *schema, Form_pg_attribute att);
+
 #endif

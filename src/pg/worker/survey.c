@@ -4,6 +4,7 @@
  * While the table's metadata and definition stay the same, a look reads catalog rows alone
  * (BfLakeDigest). So rows that trickle into a thousand tables cost no request and no parsing.
  */
+#include "pg/dml/constraints/unchecked.h"
 #include "pg/ingest/feed/feed.h"
 #include "pg/ingest/mirrors.h"
 #include "pg/maintain/backlog.h"
@@ -60,6 +61,8 @@ follow(void *arg)
 	before = bifang_become_owner(b->relid);
 	bifang_options_get(b->relid, &o);
 	f->has_news = bifang_outside_follow(&o);
+	if (f->has_news)
+		bifang_try_to_check(b->relid);
 	bifang_become_again(before);
 }
 

@@ -5,11 +5,13 @@
 
 #include "fmgr.h"
 #include "miscadmin.h"
+#include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 
 #include "pg/catalog/rows/mapper.h"
 #include "pg/catalog/tables/bound.h"
 #include "pg/catalog/tables/ownership.h"
+#include "pg/ddl/columns/constraints.h"
 #include "pg/ddl/tables/lifecycle.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
@@ -58,9 +60,15 @@ bifang_dump_survey(const BifangDumpPatterns *patterns)
 Datum
 bifang_check_dump(PG_FUNCTION_ARGS)
 {
-	bifang_foreach (const BifangDumpedLake, t,
-					bifang_dump_rows ? bifang_dump_survey(&(BifangDumpPatterns){0}) : NIL)
-		if (t->has_rows || t->has_both)
+	bifang_foreach (const BifangDumpedLake, t, bifang_dump_survey(&(BifangDumpPatterns){0}))
+		if (!bifang_dump_rows && t->has_rows && bifang_is_hashed_by_enum(t->writer))
+			ereport(ERROR,
+					(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+					 errmsg("cannot dump table \"%s\" without its rows", get_rel_name(t->writer)),
+					 errdetail("It is partitioned by the hash of an enum, so a restore has to "
+							   "move its rows."),
+					 errhint("Leave bifang.dump_rows on.")));
+		else if (bifang_dump_rows && (t->has_rows || t->has_both))
 			ereport(ERROR,
 					(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 					 errmsg("this dump would lack the rows of lake tables"),

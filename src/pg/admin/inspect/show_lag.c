@@ -15,7 +15,6 @@
 #include "utils/timestamp.h"
 
 #include "pg/catalog/catalog.h"
-#include "pg/ddl/columns/violations.h"
 #include "pg/ingest/mirrors.h"
 #include "pg/maintain/backlog.h"
 #include "pg/maintain/lag.h"
@@ -246,17 +245,6 @@ bifang_table_consumers(PG_FUNCTION_ARGS)
 	return inspect_unless_dropped(fcinfo, bifang_show_consumers);
 }
 
-/* The message may show values, and the rule may be another foreign table's. */
-static void
-see_violation(void *arg)
-{
-	Seen *s = arg;
-	const BifangViolation v = bifang_standing_violation(s->options);
-
-	if (v.message != NULL)
-		s->problem = text_for_owner(v.relid, v.message);
-}
-
 static void
 see_difference(void *arg)
 {
@@ -292,10 +280,7 @@ show_danger(BifangShow *r, const BifangOptions *o)
 		show_alert(r, text_for_owner(o->relid, mirror->message), mirror->hint, mirror->name);
 	if (mirror != NULL || o->ns == NULL || o->table == NULL || !bifang_options_own(o))
 		return;
-	if (bifang_attempt_with_short_timeout(o->serverid, see_violation, &s) == NULL &&
-		s.problem != NULL)
-		show_alert(r, s.problem, "Another engine wrote the row. Update or delete it.", "violated");
-	else if (bifang_attempt(see_difference, &s) == NULL && s.problem != NULL)
+	if (bifang_attempt(see_difference, &s) == NULL && s.problem != NULL)
 		show_alert(r, s.problem,
 				   "Ingest the records again with bifang.seek_feed(), or accept the rows with "
 				   "bifang.acknowledge().",

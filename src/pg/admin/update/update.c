@@ -16,13 +16,17 @@
 
 #include "base/version.h"
 #include "iceberg/commit/commit.h"
+#include "iceberg/table/other_commits.h"
 #include "pg/admin/update/dumpers.h"
 #include "pg/admin/update/internal.h"
 #include "pg/admin/update/old_options.h"
 #include "pg/admin/update/old_ownership.h"
 #include "pg/admin/update/old_rows.h"
+#include "pg/catalog/cache.h"
 #include "pg/catalog/partition_changes.h"
+#include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/creators.h"
+#include "pg/catalog/work/suspects.h"
 #include "pg/catalog/work/work.h"
 #include "pg/ddl/tables/fixed_time.h"
 #include "pg/ddl/tables/names.h"
@@ -88,6 +92,25 @@ allow_pending_deletes(void *arg)
 					  errdetail("Its pending deletes need that version.")));
 }
 
+/* Earlier releases accepted the rows of other engines, whichever constraint they violated. */
+static void
+suspect_engines(void *arg)
+{
+	const Oid relid = *(const Oid *) arg;
+	BfIceOtherCommits others;
+	BifangLakeTable row;
+	BifangOptions o;
+
+	if (!bifang_find_bound(relid, &o, &row) || !bifang_table_is_managed(&o))
+		return;
+	others = bf_ice_others_since(
+		bifang_lake_table(CurrentMemoryContext, bifang_store_of_row(&row), row.metadata_location)
+			->metadata,
+		0);
+	if (others.appends || others.deletes || bifang_options_outside(&o))
+		bifang_suspect_store(row.id, 0);
+}
+
 /* Jobs may have failed between the restart and the update, for want of the new objects. */
 static void
 end_pauses(void)
@@ -110,6 +133,9 @@ migrate(void)
 	/* A table that cannot be read says so at its next flush. */
 	bifang_foreach_oid (relid, of_0_2)
 		(void) bifang_attempt(allow_pending_deletes, &relid);
+	bifang_foreach_oid (serverid, bifang_servers())
+		bifang_foreach_oid (relid, bifang_foreign_tables(serverid))
+			(void) bifang_attempt(suspect_engines, &relid);
 	bifang_creators_pin();
 	(void) bifang_old_markers_replace();
 	bifang_tables_embed(true);

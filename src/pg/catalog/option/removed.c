@@ -8,7 +8,7 @@
 #include "base/version.h"
 #include "pg/server/lists.h"
 
-static const char *const removed[] = {"compatibility", "logical_files", NULL};
+static const char *const removed[] = {"check_commits", "compatibility", "logical_files", NULL};
 
 bool
 bifang_option_is_removed(const char *name)

@@ -13,6 +13,7 @@
 #include "catalog/namespace.h"
 #include "catalog/objectaddress.h"
 #include "catalog/partition.h"
+#include "miscadmin.h"
 #include "nodes/makefuncs.h"
 #include "optimizer/optimizer.h"
 #include "parser/parse_type.h"
@@ -145,28 +146,39 @@ bifang_attach_unchecked(Oid relid, void (*attach)(const char *sql), const char *
 	PG_END_TRY();
 }
 
-/* An enum's hash is that of its OID, which a restore changes, and no dump moves a lake table's
- * files. */
-static void
-warn_of_enum_hash(Oid relid)
+bool
+bifang_is_hashed_by_enum(Oid relid)
 {
-	bifang_foreach_oid (ancestor, get_partition_ancestors(relid))
+	bool has_enum = false;
+
+	bifang_foreach_oid (ancestor,
+						get_rel_relispartition(relid) ? get_partition_ancestors(relid) : NIL)
 	{
 		Relation rel = relation_open(ancestor, AccessShareLock);
 		const PartitionKey key = RelationGetPartitionKey(rel);
-		bool has_enum = false;
 
 		for (int i = 0; key->strategy == PARTITION_STRATEGY_HASH && i < key->partnatts; i++)
 			has_enum |= type_is_enum(getBaseType(key->parttypid[i]));
 		relation_close(rel, AccessShareLock);
-		if (has_enum)
-			ereport(WARNING, (errmsg("lake table \"%s\" is partitioned by the hash of an enum",
-									 get_rel_name(relid)),
-							  errdetail("After the restore of a dump without rows, its rows are in "
-										"the wrong partitions, and queries miss them."),
-							  errhint("Partition by list, or restore only dumps that were made "
-									  "with --include-foreign-data.")));
 	}
+	return has_enum;
+}
+
+/* No restore moves the rows of an outside catalog's table. */
+static void
+refuse_enum_hash(Oid relid)
+{
+	BifangOptions o;
+
+	bifang_options_get(relid, &o);
+	if (bifang_options_outside(&o) && !IsBinaryUpgrade && bifang_is_hashed_by_enum(relid))
+		ereport(ERROR,
+				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+				 errmsg("table \"%s\" of an outside catalog cannot be partitioned by the hash "
+						"of an enum",
+						get_rel_name(relid)),
+				 errdetail("After a restore, its rows would be in the wrong partitions."),
+				 errhint("Partition by list.")));
 }
 
 /* A new partition also narrows the constraint of the default partition. */
@@ -177,7 +189,7 @@ validate_new_partition(Oid relid)
 
 	if (!OidIsValid(relid) || !get_rel_relispartition(relid) || relid == in_bounds)
 		return;
-	check_family(relid, warn_of_enum_hash);
+	check_family(relid, refuse_enum_hash);
 	check_family(relid, validate_partition);
 	others = get_default_partition_oid(get_partition_parent(relid, true));
 	if (others != relid)

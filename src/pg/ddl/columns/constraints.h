@@ -25,5 +25,8 @@ extern void bifang_validate_constraints(const Node *command);
  * `columns` is in the form of pull_varattnos(); NULL means all columns.
  */
 extern void bifang_validate_checks(Oid relid, const Bitmapset *columns);
+/* Is the table below a parent that hashes an enum? That hash is the one of an OID, which a restore
+ * changes. */
+extern bool bifang_is_hashed_by_enum(Oid relid);
 
 #endif

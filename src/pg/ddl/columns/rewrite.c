@@ -220,6 +220,9 @@ bifang_rewrite_begin(const AlterTableStmt *command, Oid relid, const List *value
 	EventTriggerTableRewrite((Node *) &plain, relid,
 							 unread != NIL ? AT_REWRITE_DEFAULT_VAL : AT_REWRITE_COLUMN_REWRITE);
 	lock_alone(relid);
+	(void) position_now(relid); /* which checks that the table can be written */
+	/* Incremental readers skip the rewritten rows, so the new ones reach them first. */
+	bifang_flush_own_rows(relid);
 	*r = (BifangRewrite){.relid = relid, .head_id = head_now(relid)};
 	r->position = position_now(relid);
 	level = NewGUCNestLevel();
@@ -336,11 +339,11 @@ bifang_rewrite_end(BifangRewrite *r, const List *generated)
 	if (r->changed != NULL)
 		bifang_validate_checks(r->relid, r->changed);
 	check_unchanged(r->relid, head_now(r->relid) == r->head_id);
-	bifang_flush_own_rows(r->relid);
+	bifang_flush_rewritten_rows(r->relid);
 	(void) bifang_amend(r->relid, &(BifangAmendment){.write = write_note});
 	CommandCounterIncrement();
-	ereport(NOTICE,
-			(errmsg("rows of \"%s\" are written again", get_rel_name(r->relid)),
-			 errdetail("Incremental reads and streams of other engines get every row again.")));
+	ereport(NOTICE, (errmsg("rows of \"%s\" are written again", get_rel_name(r->relid)),
+					 errdetail("Incremental reads of other engines skip them, and Spark's streams "
+							   "have to start again.")));
 	warn_of_consumers(r->relid);
 }

@@ -13,15 +13,14 @@
 
 #include "vec/type.h"
 
+#include "pg/table/binding.h"
+
 /* The first DefElem of that name, or NULL. */
 extern DefElem *bifang_option_in(const List *options, const char *name);
 /* The value that the list adds or sets, or NULL. */
 extern const char *bifang_option_given(const List *options, const char *name);
 /* The value of a foreign table's own option, or NULL. It does not fail on other options. */
 extern const char *bifang_table_option(Oid relid, const char *name);
-/* The position in the schema of the field that a foreign table's column is bound to. Returns -1 if
- * there is none, also for dropped columns and metadata columns. */
-extern int32 bifang_column_field(const BfSchema *schema, Form_pg_attribute att);
 
 /* Names (char *) as an option or SQL lists them. */
 extern char *bifang_quoted_names(const List *names);

@@ -183,7 +183,6 @@ bifang_schema_in_catalog(const BifangOptions *o)
 	return &columns->schema;
 }
 
-/* Earlier releases took any constraint behind NOT NULL, so that one gets only a warning. */
 static bool
 is_not_null(const ColumnDef *column)
 {
@@ -193,10 +192,11 @@ is_not_null(const ColumnDef *column)
 		if (c->contype == CONSTR_NOTNULL)
 			found = true;
 		else if (c->contype != CONSTR_NULL)
-			ereport(found ? WARNING : ERROR,
+			ereport(ERROR,
 					(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 					 errmsg("column \"%s\" of a lake table can only be NOT NULL", column->colname),
-					 found ? errdetail("Its key, default or other constraint is ignored.") : 0));
+					 errhint("Declare keys, defaults and constraints with CREATE TABLE ... USING "
+							 "bifang.")));
 	return found;
 }
 

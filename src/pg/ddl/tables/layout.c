@@ -134,12 +134,13 @@ typedef struct LayoutOption
 	void (*set)(Oid relid, const char *value);
 	const char *what;
 	const char *removal;
+	void (*drop)(Oid relid); /* NULL: the lake table keeps `what`, until `removal` is called */
 } LayoutOption;
 
 static const LayoutOption layout_options[] = {
 	{"partition_by", set_partitioning, "partitioning", "bifang.set_partitioning() with ''"},
 	{"key_column", set_key, "key column", "bifang.set_key() with NULL"},
-	{"primary_key", bifang_primary_key_alter, "primary key", "bifang.set_primary_key() with NULL"},
+	{"primary_key", bifang_primary_key_alter, .drop = bifang_primary_key_forget},
 };
 
 /* NULL: the options do not mention it. */
@@ -195,6 +196,8 @@ bifang_layout_altered(Oid relid, const List *options)
 
 		if (change != NULL && change->defaction != DEFELEM_DROP)
 			option->set(relid, defGetString(change));
+		else if (change != NULL && option->drop != NULL)
+			option->drop(relid);
 		else if (change != NULL)
 			ereport(NOTICE, (errmsg("the lake table keeps its %s", option->what),
 							 errhint("To remove it, call %s.", option->removal)));

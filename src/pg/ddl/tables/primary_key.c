@@ -22,6 +22,7 @@
 #include "iceberg/commit/identify.h"
 #include "pg/catalog/option/options.h"
 #include "pg/catalog/store/access.h"
+#include "pg/ddl/tables/automatic.h"
 #include "pg/ddl/tables/key_name.h"
 #include "pg/ddl/tables/names.h"
 #include "pg/ddl/tables/probe.h"
@@ -390,6 +391,42 @@ bifang_primary_key_alter(Oid relid, const char *columns)
 		set_key(relid, columns, false);
 }
 
+void
+bifang_primary_key_forget(Oid relid)
+{
+	BifangLakeTable row;
+	BifangOptions o;
+
+	bifang_options_get(relid, &o);
+	bifang_table_lock(&o, BIFANG_TABLE_DROP, &row);
+	bifang_refuse_running_insert(&row);
+	bifang_key_forget(row.id);
+	bifang_key_names_drop(relid);
+}
+
+static void
+add_key_name(Relation rel, const char *name)
+{
+	(void) AddRelationNewConstraints(rel, NIL, list_make1(bifang_key_name_constraint(name, true)),
+									 false, true, true, NULL);
+	CommandCounterIncrement();
+}
+
+/* Only its name tells a key that SQL has declared from the identifier fields of an engine's table.
+ */
+static void
+name_own_key(Oid relid)
+{
+	Relation rel;
+
+	if (!bifang_is_automatic(relid) || bifang_key_names(relid) != NIL)
+		return;
+	rel = relation_open(relid, NoLock);
+	add_key_name(rel, ChooseConstraintName(RelationGetRelationName(rel), NULL, "pkey",
+										   RelationGetNamespace(rel), NIL));
+	relation_close(rel, NoLock);
+}
+
 /* A key without a name gets one for the command to drop, so that event triggers see a drop. The
  * table may have had another name when such a key was made. */
 static bool
@@ -407,9 +444,7 @@ is_name_of_key(Relation rel, const char *name)
 						errmsg("constraint \"%s\" may be the primary key of \"%s\"", name,
 							   RelationGetRelationName(rel)),
 						errhint("To drop the key, call it \"%s\".", usual)));
-	(void) AddRelationNewConstraints(rel, NIL, list_make1(bifang_key_name_constraint(name, true)),
-									 false, true, true, NULL);
-	CommandCounterIncrement();
+	add_key_name(rel, name);
 	return true;
 }
 
@@ -481,6 +516,8 @@ bifang_set_primary_key(PG_FUNCTION_ARGS)
 		set_key(relid, columns, false);
 		if (columns == NULL)
 			bifang_key_names_drop(relid);
+		else
+			name_own_key(relid);
 	}
 	PG_RETURN_VOID();
 }

@@ -42,6 +42,8 @@ extern void bifang_primary_key_renew_option(Oid relid);
  * Makes these columns the primary key and checks the rows, unless the table has that key already.
  */
 extern void bifang_primary_key_alter(Oid relid, const char *columns);
+/* Removes the key whose option was dropped. Other engines keep the identifier fields. */
+extern void bifang_primary_key_forget(Oid relid);
 /* Sets the primary key without checking any rows. No file of the table may have a row. */
 extern void bifang_primary_key_of_empty(Oid relid, const char *columns);
 /* Removes the primary key before an ALTER TABLE that drops its constraint or one of its columns. */

@@ -15,20 +15,10 @@
 
 #include "iceberg/table/columns.h"
 #include "pg/convert/literal.h"
+#include "pg/dml/constraints/unchecked.h"
 #include "pg/server/lists.h"
 #include "pg/server/spi.h"
 #include "pg/server/sql.h"
-
-void
-bifang_read_newest_rows(void)
-{
-	static const char *const points[] = {"bifang.as_of_snapshot", "bifang.as_of_timestamp",
-										 "bifang.ref", "bifang.changes_since"};
-
-	for (int i = 0; i < (int) lengthof(points); i++)
-		bifang_capture_set(points[i], "");
-	bifang_capture_set("constraint_exclusion", "off");
-}
 
 static bool
 has_statistics_of_expressions(Oid relid)
@@ -69,20 +59,34 @@ bifang_probe_begin(Oid relid)
 	return caller;
 }
 
-/* A first value that is null or missing gives "". */
+typedef struct Probe
+{
+	const char *query;
+	BifangSpiRows rows;
+} Probe;
+
+static void
+run_probe(void *arg)
+{
+	Probe *p = arg;
+
+	p->rows = bifang_spi_run(&(BifangSpiQuery){.sql = p->query, .read_only = true, .rows_max = 1});
+}
+
+/* A first value that is null or missing gives "". A probe may be looking for a violation. */
 char *
 bifang_first_text(Oid relid, const char *query)
 {
 	const BifangIdentitySwitch caller = bifang_probe_begin(relid);
-	BifangSpiRows rows;
+	Probe p = {query};
 	char *found;
 
 	PushActiveSnapshot(GetLatestSnapshot());
-	rows = bifang_spi_run(&(BifangSpiQuery){.sql = query, .read_only = true, .rows_max = 1});
-	found = rows.n > 0 && rows.desc->natts > 0 ? bifang_spi_text(&rows, 0, 1) : NULL;
+	bifang_with_unchecked_rows(run_probe, &p);
+	found = p.rows.n > 0 && p.rows.desc->natts > 0 ? bifang_spi_text(&p.rows, 0, 1) : NULL;
 	PopActiveSnapshot();
 	bifang_become_again(caller);
-	return found == NULL && rows.n > 0 ? pstrdup("") : found;
+	return found == NULL && p.rows.n > 0 ? pstrdup("") : found;
 }
 
 bool

@@ -8,6 +8,7 @@
 
 #include "executor/tuptable.h"
 
+#include "pg/scan/read/past.h"
 #include "pg/server/roles.h"
 #include "pg/table/table.h"
 
@@ -25,8 +26,6 @@ extern char *bifang_first_text(Oid relid, const char *query);
 extern bool bifang_has_any_row(Oid relid);
 /* Opens the lake table as it is now, also under an older transaction snapshot. */
 extern void bifang_open_newest(Oid relid, BifangTable *t);
-/* Turns off time travel and constraint exclusion until the caller's GUC nesting level ends. */
-extern void bifang_read_newest_rows(void);
 /* Switches to the settings and role with which DDL reads a table, until bifang_become_again(). */
 extern BifangIdentitySwitch bifang_probe_begin(Oid relid);
 

@@ -144,29 +144,10 @@ commands_of_key(const Constraint *key, const List *added, const BifangOptions *o
 															   bifang_key_names(o->relid))));
 }
 
-/* A dump adds a table's constraints in the order of their names, so a UNIQUE may have come first.
- */
-static void
-drop_unique_key(Oid relid)
-{
-	bifang_foreach (const char, name, bifang_key_is_primary(relid) ? NIL : bifang_key_names(relid))
-	{
-		ereport(
-			WARNING,
-			(errmsg("the primary key of \"%s\" replaces its unique constraint \"%s\"",
-					get_rel_name(relid), name),
-			 errdetail(
-				 "A lake table has one key. It will accept rows that the constraint forbids.")));
-		(void) bifang_capture_execute(
-			psprintf("SELECT bifang.set_primary_key('%u'::pg_catalog.regclass, NULL)", relid));
-	}
-}
-
 /* False: the statement adds no key. A name that has outlived an earlier key is dropped. */
 static bool
 add_key(AlterTableStmt *alter, Oid relid)
 {
-	const bool is_dumped = bifang_dump_form() != BIFANG_DUMP_NONE;
 	List *keys = take_keys(alter, relid);
 	const Constraint *key;
 	BifangOptions o;
@@ -178,8 +159,6 @@ add_key(AlterTableStmt *alter, Oid relid)
 		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
 						errmsg("table \"%s\" was replaced meanwhile", alter->relation->relname)));
 	bifang_restore_end(relid);
-	if (is_dumped && linitial_node(Constraint, keys)->contype == CONSTR_PRIMARY)
-		drop_unique_key(relid);
 	bifang_options_get(relid, &o);
 	key = bifang_utility_choose_key(&keys, required_after(alter, relid), get_rel_name(relid),
 									bifang_utility_key_columns(relid) != NIL);

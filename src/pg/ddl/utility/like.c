@@ -10,6 +10,7 @@
 #include "catalog/namespace.h"
 #include "catalog/objectaddress.h"
 #include "commands/comment.h"
+#include "commands/defrem.h"
 #include "foreign/foreign.h"
 #include "miscadmin.h"
 #include "utils/acl.h"
@@ -138,10 +139,15 @@ open_source(const TableLikeClause *like)
 /* ---- keys ---- */
 
 static void
-warn_of_index(Relation source, const char *what)
+refuse_index(Relation source, const char *what)
 {
-	ereport(WARNING, (errmsg("%s of \"%s\" is not copied", what, RelationGetRelationName(source)),
-					  errdetail("The new table will accept rows that it forbids.")));
+	ereport(
+		ERROR,
+		(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+		 errmsg("cannot copy %s of \"%s\"", what, RelationGetRelationName(source)),
+		 errdetail("A lake table has one key, on columns that are NOT NULL. A partitioned table "
+				   "with lake partitions has none."),
+		 errhint("Add EXCLUDING INDEXES to LIKE, and declare the key that you need.")));
 }
 
 /* Of an index's key, without its expressions (char *). */
@@ -177,20 +183,46 @@ can_be_key(Relation source, Relation index)
 	return can && (is->indisprimary || !OidIsValid(source->rd_pkindex));
 }
 
-/* Returns the key's columns, as String, if the new table can take it. Warns of each other index
- * that forbids rows. The columns of the indexes that forbid none are added to *others. */
+static bool
+are_same_columns(const List *a, const List *b)
+{
+	return list_length(a) == list_length(b) && list_difference(a, b) == NIL;
+}
+
+/* Adopts the unique columns (String) as *key, unless that has them. Raises if it cannot. */
+static void
+need_key(Relation source, const char *what, List *columns, bool takes_key, List **key)
+{
+	if (*key == NIL && takes_key)
+		*key = columns;
+	if (columns == NIL || !are_same_columns(*key, columns))
+		refuse_index(source, what);
+}
+
 static List *
-key_of(const TableLikeClause *like, Relation source, bool takes_key, List **others)
+strings_of(const List *names)
+{
+	List *strings = NIL;
+
+	bifang_foreach (char, name, names)
+		strings = lappend(strings, makeString(name));
+	return strings;
+}
+
+/* Returns the columns, as String, of the key that the new table gets from the source. `own` is the
+ * key that its statement declares. The columns of the indexes that forbid no rows are added to
+ * *others. */
+static List *
+key_of(const TableLikeClause *like, Relation source, bool takes_key, List *own, List **others)
 {
 	const Oid relid = RelationGetRelid(source);
-	List *key = NIL;
+	List *of_lake, *key = own;
 
 	if ((like->options & CREATE_TABLE_LIKE_INDEXES) == 0)
 		return NIL;
-	if (bifang_table_is_ours(relid))
-		key = bifang_utility_key_columns(relid);
-	if (key != NIL && !takes_key)
-		warn_of_index(source, "the primary key");
+	of_lake = bifang_table_is_ours(relid) ? bifang_utility_key_columns(relid) : NIL;
+	if (of_lake != NIL)
+		need_key(source, "the primary key", of_lake, takes_key, &key);
 	bifang_foreach (const BifangIndex, index, bifang_indexes_of(relid))
 		*others = lappend(*others, index->columns);
 	bifang_foreach_oid (member, RelationGetIndexList(source))
@@ -198,18 +230,14 @@ key_of(const TableLikeClause *like, Relation source, bool takes_key, List **othe
 		Relation index = index_open(member, AccessShareLock);
 		const FormData_pg_index *is = index->rd_index;
 
-		if (takes_key && key == NIL && can_be_key(source, index))
-		{
-			bifang_foreach (char, column, columns_of(is))
-				key = lappend(key, makeString(column));
-		}
-		else if (is->indisunique || is->indisexclusion)
-			warn_of_index(source, psprintf("index \"%s\"", RelationGetRelationName(index)));
+		if (is->indisunique || is->indisexclusion)
+			need_key(source, psprintf("index \"%s\"", RelationGetRelationName(index)),
+					 can_be_key(source, index) ? strings_of(columns_of(is)) : NIL, takes_key, &key);
 		else
 			*others = lappend(*others, columns_of(is));
 		index_close(index, AccessShareLock);
 	}
-	return takes_key ? key : NIL;
+	return own == NIL ? key : NIL;
 }
 
 /* The elements that declare it. */
@@ -223,14 +251,20 @@ constraint_of(const List *key)
 							->tableElts;
 }
 
-static bool
-has_key(const List *elements)
+/* Returns the columns, as String, of the primary key among the elements, or NIL. */
+static List *
+declared_key(const List *elements)
 {
-	bifang_foreach (const Constraint, c, elements)
-		if (IsA(c, ColumnDef) ? has_key(((const ColumnDef *) c)->constraints)
-							  : IsA(c, Constraint) && c->contype == CONSTR_PRIMARY)
-			return true;
-	return false;
+	bifang_foreach (Node, element, elements)
+	{
+		if (IsA(element, Constraint) && ((Constraint *) element)->contype == CONSTR_PRIMARY)
+			return ((Constraint *) element)->keys;
+		bifang_foreach_node (Constraint, c,
+							 IsA(element, ColumnDef) ? ((ColumnDef *) element)->constraints : NIL)
+			if (c->contype == CONSTR_PRIMARY)
+				return list_make1(makeString(((ColumnDef *) element)->colname));
+	}
+	return NIL;
 }
 
 /* ---- the statement ---- */
@@ -301,8 +335,9 @@ BifangLikeExtras
 bifang_utility_expand_like(CreateForeignTableStmt *stmt)
 {
 	const bool is_new = bifang_option_in(stmt->options, "managed") != NULL;
-	const bool has_own_key =
-		has_key(stmt->base.tableElts) || bifang_option_in(stmt->options, "primary_key") != NULL;
+	DefElem *option = bifang_option_in(stmt->options, "primary_key");
+	List *own_key = option != NULL ? strings_of(bifang_spelled_names(defGetString(option)))
+								   : declared_key(stmt->base.tableElts);
 	List *elements = NIL;
 	List *indexes = NIL;
 	BifangLikeExtras liked = {0};
@@ -326,7 +361,7 @@ bifang_utility_expand_like(CreateForeignTableStmt *stmt)
 		}
 		elements = list_concat(elements, own);
 		elements =
-			list_concat(elements, constraint_of(key_of(like, source, !has_own_key, &indexes)));
+			list_concat(elements, constraint_of(key_of(like, source, true, own_key, &indexes)));
 		if (is_new && bifang_table_is_ours(RelationGetRelid(source)))
 			copy_options(like, RelationGetRelid(source), stmt);
 		if ((like->options & CREATE_TABLE_LIKE_COMMENTS) != 0)
@@ -359,7 +394,8 @@ bool
 bifang_utility_complete_like(CreateStmt *stmt)
 {
 	const bool is_foreign = IsA(stmt, CreateForeignTableStmt);
-	const bool takes_key = !is_foreign && stmt->partspec == NULL && !has_key(stmt->tableElts);
+	const bool takes_key = !is_foreign && stmt->partspec == NULL;
+	List *own_key = declared_key(stmt->tableElts);
 	bool is_changed = false;
 
 	bifang_foreach (TableLikeClause, like, list_copy(stmt->tableElts))
@@ -367,7 +403,7 @@ bifang_utility_complete_like(CreateStmt *stmt)
 			(is_foreign || OidIsValid(bifang_utility_table(like->relation))))
 		{
 			Relation source = open_source(like);
-			const List *key = key_of(like, source, takes_key, &(List *){NIL});
+			const List *key = key_of(like, source, takes_key, own_key, &(List *){NIL});
 
 			stmt->tableElts = list_concat(stmt->tableElts, constraint_of(key));
 			stmt->tableElts =

@@ -110,7 +110,7 @@ begin_feed_scan(CustomScanState *node, EState *estate, int eflags)
 	s->table = table_open(private_oid(s, PRIVATE_TABLE), AccessShareLock);
 	bifang_pins_begin(estate->es_snapshot, estate->es_query_cxt);
 	if ((eflags & EXEC_FLAG_EXPLAIN_ONLY) == 0)
-		bifang_lock_warn(&node->ss);
+		bifang_lock_refuse(&node->ss);
 }
 
 static void

@@ -32,8 +32,7 @@ typedef struct Locker
 	BifangFetch fetch;
 	BifangSuccessors successors;
 	bool is_unread; /* the last locked row has not been read yet */
-	bool has_warned;
-	bool is_done; /* the statement has released its lock against moves */
+	bool is_done;	/* the statement has released its lock against moves */
 } Locker;
 
 RowMarkType
@@ -62,21 +61,37 @@ mark_of(const ScanState *node)
 }
 
 static void
-warn_unlocked(Relation rel)
+refuse_lock(Relation rel)
 {
-	ereport(WARNING,
+	ereport(ERROR,
 			(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-			 errmsg("rows of foreign table \"%s\" are not locked", RelationGetRelationName(rel)),
-			 errdetail("Only the current rows of a lake table that this database writes can be "
+			 errmsg("cannot lock rows of foreign table \"%s\"", RelationGetRelationName(rel)),
+			 errdetail("Only the stored rows of a lake table that this database writes can be "
 					   "locked."),
 			 errhint("Use an advisory lock, or name the other tables in FOR UPDATE OF.")));
 }
 
 void
-bifang_lock_warn(const ScanState *node)
+bifang_lock_refuse(const ScanState *node)
 {
-	if (mark_of(node) != NULL && node->ps.state->es_epq_active == NULL)
-		warn_unlocked(node->ss_currentRelation);
+	if (mark_of(node) != NULL)
+		refuse_lock(node->ss_currentRelation);
+}
+
+/* No statement can change a row of a file, a topic or an earlier state, so a query that locks other
+ * rows can join it. One that would lock nothing is refused, as are the rows of a remote server. */
+static void
+check_unlocked(const EState *estate, Relation rel)
+{
+	bool locks_others = false;
+	BifangOptions o;
+
+	for (Index i = 0; i < estate->es_range_table_size; i++)
+		locks_others |= estate->es_rowmarks[i] != NULL &&
+						RowMarkRequiresRowShareLock(estate->es_rowmarks[i]->markType);
+	bifang_options_get(RelationGetRelid(rel), &o);
+	if (!locks_others || o.remote != NULL)
+		refuse_lock(rel);
 }
 
 bool
@@ -90,7 +105,8 @@ bifang_lock_begin(ForeignScanState *node)
 
 	if (mark == NULL || !RowMarkRequiresRowShareLock(mark->markType))
 	{
-		bifang_lock_warn(&node->ss);
+		if (mark != NULL)
+			check_unlocked(estate, node->ss.ss_currentRelation);
 		return false;
 	}
 	/* A recheck sets the plan up a second time. */
@@ -220,11 +236,8 @@ bifangRefetchForeignRow(EState *estate, ExecRowMark *mark, Datum ctid, TupleTabl
 		wanted.source = source.key;
 		found = lock_newest(mark, estate->es_snapshot, &wanted, updated);
 	}
-	else if (!l->has_warned)
-	{
-		l->has_warned = true;
-		warn_unlocked(mark->relation);
-	}
+	else
+		refuse_lock(mark->relation);
 	l->is_unread = !*updated;
 	if (!found)
 		ExecClearTuple(slot);

@@ -12,10 +12,10 @@
 #include "foreign/fdwapi.h"
 
 /*
- * Warns if the query asks to lock the scan's rows. Call it only for a scan that does not support
+ * Raises if the query asks to lock the scan's rows. Call it only for a scan that does not support
  * row locks.
  */
-extern void bifang_lock_warn(const ScanState *node);
+extern void bifang_lock_refuse(const ScanState *node);
 /*
  * Lets compaction proceed once a query has returned its last row and will lock no more. A driver's
  * portal stays open until its next statement, and must not keep the worker waiting.

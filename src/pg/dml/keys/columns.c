@@ -9,6 +9,9 @@
 #include "utils/lsyscache.h"
 #include "utils/snapmgr.h"
 
+#include "pg/catalog/key/runs.h"
+#include "pg/catalog/log/ledgers.h"
+#include "pg/catalog/work/suspects.h"
 #include "pg/convert/typemap.h"
 #include "pg/server/encoding.h"
 #include "pg/server/pins.h"
@@ -25,8 +28,17 @@ bifang_keys_adopt(const BifangTable *t)
 	if (bifang_key_text(&is, t->ice->schema) == NULL)
 		return;
 	(void) bifang_lock_table(t->row.id, BIFANG_TABLE_DROP);
-	if (!bifang_key_find(t->row.id, SnapshotSelf, &key))
-		bifang_key_declare(t->row.id, &is);
+	if (bifang_key_find(t->row.id, SnapshotSelf, &key))
+		return;
+	bifang_key_declare(t->row.id, &is);
+	key = (BifangKey){t->row.id, is};
+	/* The worker then indexes the files, so that a check reads only new ones. */
+	if (bifang_key_resolve(&key, t->ice->schema) &&
+		bifang_catalog_ledgers(t->row.id, SnapshotSelf) == NIL)
+		bifang_key_state_set(&key, &(BfCoverage){0});
+	/* Iceberg does not promise that identifier fields are unique. */
+	if (t->ice->metadata->snapshots.n > 0)
+		bifang_suspect_store(t->row.id, 0);
 }
 
 /* A restore of the schema alone, followed by recover(), leaves the option primary_key without a

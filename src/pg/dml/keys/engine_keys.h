@@ -13,19 +13,18 @@
 #include "pg/catalog/key/key.h"
 #include "pg/scan/read/file_rows.h"
 
-/* How the last search keeps writing statements out. */
-typedef enum BifangKeyFence
-{
-	BIFANG_FENCE_TEST, /* it only tests that none runs, since the files are committed */
-	BIFANG_FENCE_TRY,  /* until the transaction ends, if none runs */
-	BIFANG_FENCE_WAIT  /* likewise, after a short wait for those that run */
-} BifangKeyFence;
-
 /*
- * Raises 23505 or 23502 if a row of the files has another row's key, or a NULL in its key. Returns
- * false if a concurrent transaction may have added one of their keys. `key` is resolved.
+ * Checks the files of an uncommitted commit, and keeps writing statements out until the transaction
+ * ends. Raises 23505 or 23502 if a row has another row's key, or a NULL in its key. Raises 40001 if
+ * the engine could not have seen the other row: it is uncommitted, in the log, or in a file whose
+ * sequence number is above `seen`. `key` is resolved, and its index is complete.
  */
-extern bool bifang_keys_check_files(const BifangKey *key, Oid relid, const BifangFileRows *rows,
-									BifangKeyFence fence);
+extern void
+bifang_keys_check_new(const BifangKey *key, Oid relid, const BifangFileRows *rows, int64 seen);
+/*
+ * The same for files that are committed, where each duplicate raises 23505. Returns false if a
+ * running transaction may be adding one of their keys.
+ */
+extern bool bifang_keys_check_stored(const BifangKey *key, Oid relid, const BifangFileRows *rows);
 
 #endif

@@ -38,9 +38,6 @@ extern void bifang_keys_check_may_replace(EState *estate, ResultRelInfo *rri);
 /* Raises if the old row fails a WITH CHECK OPTION. */
 extern void bifang_keys_check_visible(EState *estate, ResultRelInfo *rri, TupleTableSlot *old);
 
-/* Returns the slot's key as "(a, b)=(1, 2)", or NULL if the user may not read its columns. */
-extern char *bifang_keys_describe(const ResultRelInfo *rri, const BifangBinding *to,
-								  const BifangKey *key, const TupleTableSlot *slot);
 /*
  * Raises a unique violation (23505) for the slot's key. As for a heap, it shows the values only to
  * a user who may read their columns.
@@ -158,14 +155,6 @@ typedef struct BifangBuffered
 	bool replaces[BF_BATCH_ROWS];
 } BifangBuffered;
 
-/* A key that an upsert proposes twice. See repeats.c. */
-typedef struct BifangRepeatedKey
-{
-	bool is_wanted; /* the statement warns of such a key, and has found none yet */
-	bool is_found;
-	const char *key; /* NULL: the user may not see it */
-} BifangRepeatedKey;
-
 typedef struct BifangGuard
 {
 	BifangKeyGuard guard;
@@ -178,8 +167,8 @@ typedef struct BifangGuard
 	BifangDoUpdate *do_update; /* state of DO UPDATE; NULL: no old row is read */
 	SubTransactionId subid;
 	BifangRowDeleter deleter;
-	List *own_loads; /* int64 *: the ledgers of the statement's bulk upserts */
-	BifangRepeatedKey repeat;
+	List *own_loads;   /* int64 *: the ledgers of the statement's bulk upserts */
+	bool is_do_update; /* of the statement, even if it replaces rows without reading them */
 
 	/* These members are set while the guard is open. */
 	BifangKeyIndex *index;
@@ -217,17 +206,10 @@ extern AttrNumber bifang_guard_key(BifangGuard *u, const TupleTableSlot *slot, B
  * would affect a row twice, or the transaction's snapshot does not show a row.
  */
 extern void bifang_guard_check_found(BifangGuard *u, const List *rows);
-/* Has the statement itself written the existing row of a key (BifangKeyPlace *)? */
-extern bool bifang_guard_has_written(const BifangGuard *u, const List *rows);
+/* Raises 21000 for a key that DO UPDATE meets twice. */
+extern void bifang_guard_refuse_repeat(void) BIFANG_NORETURN;
 /* Raises if the row cannot be deleted, or replaced. */
 extern void bifang_guard_check_taken(BifangGuard *u, const BifangKeyPlace *p, bool is_replaced);
-
-/* ---- the warning for a repeated key (repeats.c) ---- */
-
-/* Remembers the slot's key as the example of the warning. */
-extern void bifang_keys_note_repeat(BifangGuard *u, const TupleTableSlot *slot);
-/* Warns of a noted key, unless another upsert of the same statement has warned. */
-extern void bifang_keys_warn_of_repeat(const BifangGuard *u);
 
 /* ---- matching an upsert's proposed rows with old rows (upsert_set.c) ---- */
 
@@ -256,7 +238,6 @@ typedef struct BifangUpsertSet
 	bool needs_rows;
 	/* BifangProposedFate of each proposed row; for a written row, its ordinal in the load. */
 	int32 *fates;
-	int64 repeating;	 /* the number of a proposed row that repeats a key, or -1 */
 	BifangKeySort *keys; /* the proposed keys; an item's `row` is the proposed row's number */
 	/* Existing rows with a proposed key, for bifang_upsert_set_next_match. */
 	BifangKeySort *matches;

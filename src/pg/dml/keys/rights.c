@@ -102,9 +102,10 @@ may_read(const ResultRelInfo *rri, const char *column)
 				ACLCHECK_OK);
 }
 
-char *
-bifang_keys_describe(const ResultRelInfo *rri, const BifangBinding *to, const BifangKey *key,
-					 const TupleTableSlot *slot)
+/* Returns the slot's key as "(a, b)=(1, 2)", or NULL if the user may not read its columns. */
+static char *
+describe_key(const ResultRelInfo *rri, const BifangBinding *to, const BifangKey *key,
+			 const TupleTableSlot *slot)
 {
 	Relation rel = rri->ri_RelationDesc;
 	StringInfoData names;
@@ -133,7 +134,7 @@ bifang_keys_refuse_duplicate(ResultRelInfo *rri, const BifangBinding *to, const 
 							 const TupleTableSlot *slot)
 {
 	Relation rel = rri->ri_RelationDesc;
-	const char *shown = bifang_keys_describe(rri, to, key, slot);
+	const char *shown = describe_key(rri, to, key, slot);
 
 	/* As with a B-tree, a transaction that saw the key free gets a serialization failure. */
 	bifang_conflicts_write_table(key->table_id);

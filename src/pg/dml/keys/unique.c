@@ -391,20 +391,22 @@ snapshot_lacks_entry(const Guard *u, const BifangKeyPlace *p)
 		   (p->entry->cmin == InvalidCommandId || was_there_before(u, p, u->index->snap));
 }
 
-bool
-bifang_guard_has_written(const Guard *u, const List *rows)
+void
+bifang_guard_refuse_repeat(void)
 {
-	return rows != NIL && is_of_statement(u, linitial(rows));
+	ereport(ERROR,
+			(errcode(ERRCODE_CARDINALITY_VIOLATION),
+			 errmsg("ON CONFLICT DO UPDATE command cannot affect row a second time"),
+			 errhint("Propose each key once, for example with DISTINCT ON. To let a key's last "
+					 "row win, use a plain INSERT and the option on_conflict 'update'.")));
 }
 
 /* A transaction with one snapshot must not act on a row that it cannot see. */
 void
 bifang_guard_check_found(Guard *u, const List *rows)
 {
-	if (u->do_update != NULL && bifang_guard_has_written(u, rows))
-		ereport(ERROR, (errcode(ERRCODE_CARDINALITY_VIOLATION),
-						errmsg("ON CONFLICT DO UPDATE command cannot affect row a second time"),
-						errhint("Propose each key once, for example with DISTINCT ON.")));
+	if (u->is_do_update && rows != NIL && is_of_statement(u, linitial(rows)))
+		bifang_guard_refuse_repeat();
 	bifang_foreach (const BifangKeyPlace, p, IsolationUsesXactSnapshot() ? rows : NIL)
 	{
 		if (is_of_statement(u, p))
@@ -494,8 +496,6 @@ take_rows(Guard *u, const BfPkKey *key, const TupleTableSlot *successor)
 		bool all = true;
 
 		bifang_guard_check_found(u, rows);
-		if (successor != NULL && u->repeat.is_wanted && bifang_guard_has_written(u, rows))
-			bifang_keys_note_repeat(u, successor);
 		bifang_foreach (const BifangKeyPlace, p, rows)
 		{
 			bool taken = take_row(
@@ -674,7 +674,6 @@ end_statement(BifangKeyGuard *guard)
 {
 	Guard *u = (Guard *) guard;
 
-	bifang_keys_warn_of_repeat(u);
 	if (u->index == NULL)
 		return;
 	Assert(u->buffered.n == 0);

@@ -106,8 +106,6 @@ write_rows(Claim *c)
 
 		bifang_upsert_set_next_row(s);
 		bifang_modify_check_row(u->modify, u->rri, s->row);
-		if (number == s->repeating && u->repeat.is_wanted)
-			bifang_keys_note_repeat(s->guard, s->row);
 		if (matches && u->do_update != NULL)
 		{
 			ResetExprContext(u->do_update->node->ps.ps_ExprContext);
@@ -413,8 +411,8 @@ bifang_keys_begin_upsert(BifangKeyGuard *guard, ModifyTableState *node, const Li
 		bifang_change_check_present(u->rri, &u->to->table);
 		u->do_update = bifang_do_update_new(node, u->rri);
 	}
-	else /* the option on_conflict asks for the last row, and has no EXCLUDED */
-		u->repeat.is_wanted = plan->exclRelTlist != NIL;
+	/* The option on_conflict asks for the last row, and has no EXCLUDED. */
+	u->is_do_update = plan->exclRelTlist != NIL;
 	*up = (Upsert){{next_row}, node, {u}};
 	up->may_load = bifang_enable_direct_load && plan->withCheckOptionLists == NIL &&
 				   plan->returningLists == NIL &&

@@ -138,8 +138,6 @@ fate_of_first(BifangUpsertSet *s, const List *rows, int64 number)
 	if (p->source.key == BIFANG_KEY_UNPLACED)
 		return BIFANG_PROPOSED_NEW;
 	bifang_guard_check_found(s->guard, rows);
-	if (s->guard->repeat.is_wanted && bifang_guard_has_written(s->guard, rows))
-		s->repeating = number;
 	add_match(s, p, number);
 	return s->guard->action == BF_CONFLICT_IGNORE ? BIFANG_PROPOSED_SKIPPED
 												  : BIFANG_PROPOSED_MATCHES;
@@ -152,9 +150,10 @@ fate_of_repeated(BifangUpsertSet *s, int64 before, int64 number)
 {
 	if (s->guard->action == BF_CONFLICT_IGNORE)
 		return BIFANG_PROPOSED_SKIPPED;
-	s->repeating = number;
 	if (s->guard->do_update != NULL)
 		s->needs_rows = true;
+	else if (s->guard->is_do_update)
+		bifang_guard_refuse_repeat();
 	else
 		add_match(s, &(BifangKeyPlace){.row = before, .file = -1}, number);
 	return BIFANG_PROPOSED_MATCHES;
@@ -265,7 +264,6 @@ bifang_upsert_set_search(BifangUpsertSet *s)
 	s->cxt = AllocSetContextCreate(estate->es_query_cxt, "bifang upsert", ALLOCSET_DEFAULT_SIZES);
 	caller = MemoryContextSwitchTo(s->cxt);
 	s->needs_rows = false;
-	s->repeating = -1;
 	s->fates = palloc(sizeof *s->fates * (Size) s->n);
 	s->keys = bifang_key_sort_begin(SORTS);
 	s->matches = bifang_key_sort_begin(SORTS);

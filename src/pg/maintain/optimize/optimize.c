@@ -29,6 +29,7 @@
 #include "options/combinations.h"
 #include "pg/dml/change/concurrent_move.h"
 #include "pg/dml/change/turn.h"
+#include "pg/dml/constraints/unchecked.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/maintain/job_history.h"
 #include "pg/server/lists.h"
@@ -97,7 +98,7 @@ commit_log(Optimize *o)
 {
 	const BifangPass *p = &o->log;
 	const BfIceLedgerFacts ledgers = {bifang_ledgers_ended(o->arena, o->t.row.id, o->t.ice),
-									  p->inputs.lost, o->follows_deletes};
+									  p->inputs.lost, o->follows_deletes, o->request->is_rewrite};
 	const char **moved = palloc_extended(sizeof *moved * (Size) p->n_done, MCXT_ALLOC_HUGE);
 	BfError err = {0};
 	BfStatus status;
@@ -274,6 +275,8 @@ optimize_locked(Oid relid, const BifangOptimizeRequest *request, BifangOptimizeR
 	scratch = bifang_scratch_begin("bifang optimize");
 	bifang_progress_begin(BIFANG_COMMAND_OPTIMIZE, relid);
 	bifang_outside_follow_table(relid);
+	if (bifang_concurrent_move_is_on(table_id))
+		bifang_try_to_check(relid);
 	if (flush || bifang_publish_is_due(table_id))
 		bifang_commit_table(relid, true, &deletes);
 	if (request->committed != NULL)
@@ -323,20 +326,32 @@ rewrite_of(const char *word)
 					errhint("It is \"none\", \"due\", \"small\", \"partitioning\" or \"all\".")));
 }
 
-void
-bifang_flush_own_rows(Oid relid)
+static void
+flush_now(Oid relid, bool is_rewrite)
 {
+	const BifangOptimizeRequest request = {
+		.rewrite = BF_REWRITE_NONE, .flush = true, .is_rewrite = is_rewrite};
 	BifangTable t;
 
 	CommandCounterIncrement();
 	PushActiveSnapshot(GetLatestSnapshot());
-	bifang_optimize_table(relid,
-						  &(BifangOptimizeRequest){.rewrite = BF_REWRITE_NONE, .flush = true},
-						  &(BifangOptimizeResult){0});
+	bifang_optimize_table(relid, &request, &(BifangOptimizeResult){0});
 	bifang_commit_open(relid, &t);
 	bifang_refuse_guest(&t.row);
 	PopActiveSnapshot();
 	CommandCounterIncrement();
+}
+
+void
+bifang_flush_own_rows(Oid relid)
+{
+	flush_now(relid, false);
+}
+
+void
+bifang_flush_rewritten_rows(Oid relid)
+{
+	flush_now(relid, true);
 }
 
 Datum

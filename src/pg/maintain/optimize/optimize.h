@@ -22,6 +22,7 @@ typedef struct BifangOptimizeRequest
 	bool is_routine;
 	/* Gets the result of the commit that `flush` asks for; may be NULL. */
 	struct BifangCommitResult *committed;
+	bool is_rewrite; /* the log has only old rows that ALTER TABLE has written again */
 } BifangOptimizeRequest;
 
 typedef struct BifangOptimizeResult
@@ -50,5 +51,7 @@ extern Datum bifang_optimize_row(FunctionCallInfo fcinfo, const BifangOptimizeRe
  * directory belongs to another database.
  */
 extern void bifang_flush_own_rows(Oid relid);
+/* The same for the rows that ALTER TABLE has written again, which incremental readers skip. */
+extern void bifang_flush_rewritten_rows(Oid relid);
 
 #endif

@@ -11,11 +11,12 @@
 #include "scan/data_file.h"
 
 BifangFileRows
-bifang_file_rows(int64 table_id, const BifangLake *lake, Snapshot snap)
+bifang_file_rows(int64 table_id, const BifangLake *lake, const List *moved, Snapshot snap)
 {
 	BifangFileRows rows = {lake, snap};
 
-	rows.touched = bifang_touched(bifang_changes_pending(table_id, snap, false));
+	rows.touched =
+		bifang_touched_with(bifang_touched(bifang_changes_pending(table_id, snap, false)), moved);
 	rows.taken = bifang_taken_new(CurrentMemoryContext, lake->table, NULL, rows.touched, snap);
 	rows.delete_files = bifang_delete_set_new(CurrentMemoryContext, lake->table, true, NULL, NULL);
 	return rows;

@@ -21,8 +21,10 @@ typedef struct BifangFileRows
 	BfDeleteSet *delete_files;
 } BifangFileRows;
 
-/* The result has no files yet, and lives in the current context. */
-extern BifangFileRows bifang_file_rows(int64 table_id, const BifangLake *lake, Snapshot snap);
+/* `moved` has the places to which other engines have moved rows with pending changes
+ * (BifangFollowed.places). The result has no files yet, and lives in the current context. */
+extern BifangFileRows
+bifang_file_rows(int64 table_id, const BifangLake *lake, const List *moved, Snapshot snap);
 
 /* Gets a batch whose selected rows are not deleted. */
 typedef void (*BifangBatchVisit)(void *arg, const BfBatch *batch);

@@ -29,6 +29,17 @@
 #include "pg/server/version.h"
 #include "pg/table/unpublished.h"
 
+void
+bifang_read_newest_rows(void)
+{
+	static const char *const points[] = {"bifang.as_of_snapshot", "bifang.as_of_timestamp",
+										 "bifang.ref", "bifang.changes_since"};
+
+	for (int i = 0; i < (int) lengthof(points); i++)
+		bifang_capture_set(points[i], "");
+	bifang_capture_set("constraint_exclusion", "off");
+}
+
 /* Returns the options of a lake table, or NULL for any other relation. */
 static const BifangOptions *
 lake_options(Oid relid)

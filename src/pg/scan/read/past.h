@@ -29,5 +29,7 @@ extern void bifang_check_past(const QueryDesc *query);
 /* Return whether a query, or a utility statement, stores what it reads. */
 extern BifangRowUse bifang_row_use_of(const QueryDesc *query);
 extern BifangRowUse bifang_row_use_of_utility(const Node *stmt);
+/* Turns off time travel and constraint exclusion until the caller's GUC nesting level ends. */
+extern void bifang_read_newest_rows(void);
 
 #endif

@@ -41,9 +41,11 @@ $node->command_ok([ qw(pg_restore --clean --if-exists -1 -d trial), "$dir/dump" 
 is((outcome($node, "\\c trial\n$write; $states"))[1], "3\ncopy", 'and the copy is flushed without adopt()');
 is($node->safe_psql('postgres', "SELECT count(*) FROM t; $states"), "1\nheld", 'while production is as it was');
 
-like((outcome($node, q{CREATE TYPE mood AS ENUM ('a'); CREATE TABLE moods (m mood) PARTITION BY HASH (m);
-	CREATE TABLE moods0 PARTITION OF moods FOR VALUES WITH (MODULUS 2, REMAINDER 0) USING bifang}))[2], qr/WARNING:.*hash[ ]of[ ]an[ ]enum/x,
-	'a partition whose rows a restore would misplace has a warning');
+$node->safe_psql('postgres', q{CREATE TYPE mood AS ENUM ('a'); CREATE TABLE moods (m mood) PARTITION BY HASH (m);
+	CREATE TABLE moods0 PARTITION OF moods FOR VALUES WITH (MODULUS 2, REMAINDER 0) USING bifang});
+$node->command_fails_like([ 'env', 'PGOPTIONS=-c bifang.dump_rows=off', qw(pg_dump -f), "$dir/dump", 'postgres' ], qr/hash[ ]of[ ]an[ ]enum/x,
+	'a dump whose restore would misplace rows is refused');
+$node->safe_psql('postgres', 'ALTER TABLE moods DETACH PARTITION moods0');
 
 $node->command_ok([ qw(pg_dump -Fc -f), "$dir/dump", 'postgres' ], 'a dump of production');
 $node->command_ok([ qw(pg_restore --clean --if-exists -1 -d postgres), "$dir/dump" ], 'is restored over it');

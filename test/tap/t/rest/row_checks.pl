@@ -9,7 +9,7 @@ use Lake;
 my $node = new_lake('row_checks', fsync => 'off', autovacuum => 'off', client_min_messages => 'error', options => "worker 'off'");
 
 sub sql { my ($sql) = @_; return $node->safe_psql('postgres', $sql); }
-sub alert { my ($table) = @_; return sql("SELECT concat_ws(': ', alert, problem) FROM bifang.lag WHERE table_name = '$table'"); }
+sub failure { my ($sql) = @_; return ($node->psql('postgres', $sql))[2]; }
 
 sub request
 {
@@ -48,8 +48,10 @@ sql(q{CREATE FOREIGN TABLE files (id int, v int, s text) SERVER lake;
 	CREATE DOMAIN positive AS int CHECK (VALUE > 0 AND current_user = 'app');
 	CREATE FUNCTION counted() RETURNS boolean LANGUAGE plpgsql AS $$BEGIN
 		RAISE LOG 'checked as %', current_user || (SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND mode = 'ShareLock'); RETURN true; END$$;
-	CREATE FOREIGN TABLE strict (id int CHECK (id < 100), v positive, s varchar(2)) SERVER lake OPTIONS (primary_key 'id', check_commits 'true');
-	CREATE FOREIGN TABLE lenient (id int, v int CONSTRAINT small CHECK (v < 10), s text) SERVER lake OPTIONS (primary_key 'id');
+	CREATE FOREIGN TABLE strict (id int CHECK (id < 100), v positive, s varchar(2)) SERVER lake OPTIONS (primary_key 'id');
+	CREATE FOREIGN TABLE small (id int, v int CONSTRAINT small CHECK (v < 10), s text) SERVER lake OPTIONS (primary_key 'id');
+	CREATE FOREIGN TABLE computed (id int, v int GENERATED ALWAYS AS (id * 2) STORED, s text) SERVER lake;
+	CREATE FOREIGN TABLE padded (id int, v int, s char(3)) SERVER lake OPTIONS (primary_key 's');
 	CREATE FOREIGN TABLE costly (id int CHECK (counted()), v int, s text) SERVER lake;
 	SET bifang.create_on_ddl = off; ALTER TABLE strict ALTER s SET NOT NULL});
 
@@ -60,8 +62,9 @@ like(commit('part', branch('main')), qr/^400.*partition\ constraint/x, 'but its 
 
 sql(q{SET ROLE app; INSERT INTO strict VALUES (50, 1, '')});
 my %refused = (q{(100, 1, '')} => 'strict_id_check', q{(1, 0, '')} => 'positive', q{(1, 1, 'long')} => '"s"', '(1, 1, NULL)' => 'not-null',
-	q{(1, 1, ''), (1, 2, '')} => '(id)=(1)', q{(50, 1, '')} => '(id)=(50)', q{(NULL, 1, '')} => 'refused');
-like(only('strict', $_), qr/^400.*\Q$refused{$_}\E/x, "check_commits refuses $_") for sort keys %refused;
+	q{(1, 1, ''), (1, 2, '')} => '(id)=(1)', q{(NULL, 1, '')} => 'refused');
+like(only('strict', $_), qr/^400.*\Q$refused{$_}\E/x, "a commit is refused for $_") for sort keys %refused;
+like(only('strict', q{(50, 1, '')}), qr/^409.*[(]id[)]=[(]50[)]/x, 'the key of an unflushed row is a conflict');
 is(only('strict', q{(1, 1, ''), (2, 1, '')}), 200, 'and takes valid rows');
 is(engine('strict', 'UPDATE files SET v = 2 WHERE id = 1', operation => 'overwrite'), 200, 'an update is no duplicate');
 like(engine('strict', q{INSERT INTO files VALUES (2, 1, '')}), qr/^400.*duplicate/x, "an older file's key is one");
@@ -69,25 +72,44 @@ sql(q{SET ROLE app; DELETE FROM strict WHERE id = 2; BEGIN; INSERT INTO strict V
 is(engine('strict', q{INSERT INTO files VALUES (3, 1, '')}), 200, 'an unflushed delete frees it, and an open writer is no obstacle');
 like(engine('strict', q{INSERT INTO files VALUES (4, 1, '')}), qr/^409/x, "that writer's key is a conflict");
 sql(q{ROLLBACK PREPARED 'writer'});
-is(alert('strict'), '', 'refused commits leave no alert');
 
-is(only('lenient', '(1, 1), (2, 10), (3, 11)'), 200, 'without the option, a violation is accepted');
-like(alert('lenient'), qr/^violated.*"small"/x, 'and raises an alert');
-like(sql(q{SET ROLE monitor; SELECT alert, problem FROM bifang.lag WHERE table_name = 'lenient'}), qr/^violated[|][(]hidden/x, 'whose text a monitor does not see');
-engine('lenient', 'DELETE FROM files WHERE id = 3', operation => 'delete');
-like(alert('lenient'), qr/^violated/x, 'it lasts while a row is left');
+like(only('computed', $_), qr/^400.*generated\ column\ "v"/x, "a wrong generated value is refused: $_") for '(1, 3)', '(1, NULL)';
+is(only('computed', '(1, 2), (NULL, NULL)'), 200, 'right ones are not');
+like(only('padded', q{(1, 1, 'a  '), (2, 1, 'a')}), qr/^400.*spelled/x, 'a key in another spelling would be there twice');
+is(only('padded', q{(1, 1, 'a  '), (2, 1, 'b  ')}), 200, "PostgreSQL's spelling passes");
+
+# The SQL catalog. Its engine commits a metadata file that the REST catalog has written without the rules.
+sub by_sql
+{
+	my ($rows, $previous) = @_;
+	my $pointer = q{SELECT metadata_location FROM bifang.iceberg_tables WHERE table_name = 'small'};
+	my $old = sql($pointer);
+
+	sql(q{ALTER TABLE small DROP CONSTRAINT small; DELETE FROM bifang.primary_key WHERE table_id = (SELECT table_id FROM bifang.iceberg_tables WHERE table_name = 'small')});
+	only('small', $rows) eq '200' or die "the rows $rows were refused\n";
+	my $new = sql($pointer);
+	sql(qq{UPDATE bifang.iceberg_tables SET metadata_location = '$old' WHERE table_name = 'small'; DELETE FROM bifang.suspect_commit;
+		INSERT INTO bifang.primary_key SELECT table_id, '{1}' FROM bifang.iceberg_tables WHERE table_name = 'small'; ALTER TABLE small ADD CONSTRAINT small CHECK (v < 10)});
+	return failure(qq{UPDATE bifang.iceberg_tables SET metadata_location = '$new', previous_metadata_location = ${\ ($previous // 'metadata_location') } WHERE table_name = 'small'});
+}
+
+like(by_sql('(1, 10)'), qr/is\ refused.*check\ constraint\ "small"/x, 'a commit through the SQL catalog is refused for a check');
+like(by_sql('(1, 1), (1, 2)'), qr/is\ refused:\ duplicate\ key/x, 'and for the key');
+is(by_sql('(1, 1), (2, 2)') . sql('SELECT count(*) FROM small'), 2, 'valid rows pass');
+
+# Nothing checks a pointer that is set by hand, as nothing checked the commits of release 0.6.
+is(by_sql('(1, 1), (1, 2), (2, 10), (3, 11)', 'NULL'), q{}, 'a pointer can be set by hand');
+like(failure("SET constraint_exclusion = on; $_"), qr/violates\ check\ constraint\ "small".*UPDATE\ or\ DELETE/sx, "its rows fail $_")
+	for 'TABLE small', 'SELECT count(*) FROM small WHERE v > 10', 'COPY small TO STDOUT', 'INSERT INTO small SELECT 9, 1 FROM small LIMIT 1';
 my $dump = $node->basedir . '/dump.sql';
 system_or_bail('env', 'PGOPTIONS=-c bifang.dump_rows=off', 'pg_dump', '-f', $dump, $node->connstr('postgres'));
 sql('CREATE DATABASE copy');
-is($node->safe_psql('copy', "\\o /dev/null\n\\i $dump\n\\o\nSELECT alert FROM bifang.lag WHERE table_name = 'lenient'"), 'violated', 'also in a restored dump');
-sql('UPDATE lenient SET v = 2 WHERE id = 2');
-is(alert('lenient') . sql('TABLE bifang.suspect_commit'), '', 'and then ends');
-sql(q{BEGIN; INSERT INTO lenient VALUES (4, 1); PREPARE TRANSACTION 'writer'});
-is(engine('lenient', 'INSERT INTO files VALUES (4, 2)') . alert('lenient'), 200, "an open writer's key is no violation");
-sql(q{COMMIT PREPARED 'writer'; SELECT FROM bifang.flush('lenient'); SELECT FROM bifang.optimize('lenient', rewrite => 'all')});
-like(alert('lenient'), qr/^violated.*[(]id[)]=[(]4[)]/x, 'until it commits; the alert outlives a compaction');
-sql('DELETE FROM lenient WHERE id = 4 AND v = 1');
-is(alert('lenient'), '', 'and ends with either row');
+like(($node->psql('copy', "\\o /dev/null\n\\i $dump\nTABLE public.small"))[2], qr/violates\ check/x, 'also in a restored dump');
+is(sql(q{CREATE FOREIGN TABLE as_it_is () SERVER lake OPTIONS ("table" 'small'); SELECT count(*) FROM as_it_is}), 4, 'a second name shows the rows');
+sql('SET constraint_exclusion = on; UPDATE small SET v = 9 WHERE v >= 10');
+like(failure('TABLE small'), qr/duplicate\ key\ [(]id[)]=[(]1[)]/x, 'UPDATE repairs rows, which leaves the key');
+like(failure("BEGIN; DELETE FROM small WHERE v = 2; TABLE small; ROLLBACK; TABLE small"), qr/\A[^\n]*duplicate\ key[^\n]*\nHINT[^\n]*\z/x, 'a repair that is rolled back is none');
+is(sql('DELETE FROM small WHERE v = 2; SELECT sum(v) FROM small; SELECT count(*) FROM bifang.suspect_commit'), "19\n0", 'after the repair, one query ends the checks');
 
 only('costly', '(1), (2), (3)');
 engine('costly', 'INSERT INTO files VALUES (4)');

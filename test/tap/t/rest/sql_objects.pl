@@ -185,8 +185,9 @@ append('m.k', '3, 2, 1');
 is(sql('TABLE on_k; TABLE m.k'), "2\n1|2|3", 'a table below a view gets the new rows and columns');
 like(failure('INSERT INTO m.k VALUES (1)'), qr/duplicate[ ]key/x, 'and keeps its key');
 drop('m.k');
+like(ask(createTable => at('m.k'), { schema => schema('v') })->{error}{message}, qr/cannot[ ]have[ ]the[ ]primary[ ]key[ ][(]id[)]/x, 'a successor without its column is refused');
+sql('ALTER TABLE m.k OPTIONS (DROP primary_key)');
 create('m.k', 'v');
-like(sql(q{SELECT warnings FROM bifang.lag WHERE foreign_table = 'm.k'::regclass}), qr/lost[ ]its[ ]primary[ ]key/x, 'or reports its loss');
 sql('DROP VIEW on_k');
 drop('m.k');
 create('m.k', 'id');
@@ -203,9 +204,15 @@ for my $run (1, 2)
 }
 drop('m.u');
 create('m.u', 'j');
-like(sql(q{SELECT warnings FROM bifang.lag WHERE foreign_table = 'm.u'::regclass}), qr/lost[ ]its[ ]primary[ ]key/x, 'or its loss is reported');
+is(failure('INSERT INTO m.u VALUES (1), (1)'), q{}, "but it ends with its column");
 for my $columns ('j!', 'j') { drop('m.u'); create('m.u', $columns) }
 is(failure('INSERT INTO m.u VALUES (1), (1)'), q{}, "an engine's own key ends with its table");
+drop('m.u');
+create('m.u', 'j!');
+sql('CREATE VIEW on_u AS TABLE m.u');
+drop('m.u');
+create('m.u', 'j');
+is(failure('INSERT INTO m.u VALUES (1), (1); DROP VIEW on_u'), q{}, 'also below a view');
 drop('m.u');
 
 create('m.s', 'a b');
@@ -220,8 +227,8 @@ drop('m.s');
 my $retyped = schema('a b c d');
 $retyped->{fields}[0]{type} = 'string';
 must(createTable => at('m.s'), { schema => $retyped });
-append('m.s', q{'x', 2, 3, 4});
-is(sql('SET ROLE reader; SELECT d FROM m.s'), 4, 'so they do beside a column whose type the view keeps');
+is(sql('SET ROLE reader; SELECT count(d) FROM m.s'), 0, 'so they do beside a column whose type the view keeps');
+like(eval { append('m.s', q{'x', 2, 3, 4}); 1 } // $@, qr/refused.*cannot[ ]be[ ]read[ ]as[ ]integer/x, 'rows that this type cannot show are refused');
 sql('DROP VIEW on_s; CREATE VIEW on_s AS SELECT a FROM m.s');
 drop('m.s');
 create('m.s', 'a c');
@@ -328,15 +335,16 @@ is(sql("SET ROLE guest; TABLE $long"), 1, 'a table that cannot follow the first 
 like(failure("INSERT INTO $long VALUES (1)"), qr/duplicate[ ]key/x, 'and its key');
 
 create('m.guarded', 'v');
-sql(q{ALTER TABLE m.guarded ADD CHECK (v > 0), OPTIONS (ADD check_commits 'true')});
+sql(q{ALTER TABLE m.guarded ADD CHECK (v > 0); SELECT FROM bifang.create_consumer('m.guarded', 'rollup', existing_rows => false)});
 move('m.guarded', 'm.backup');
 for my $run ([ -1, 400 ], [ -2, 400 ], [ 3, 204 ])
 {
 	ask(dropTable => at($_)) for 'm.tmp', $run->[0] == -2 ? 'm.backup' : ();
 	create('m.tmp', 'v');
 	fill('m.tmp', $run->[0]);
-	is(ask(renameTable => {}, { source => at('m.tmp', 'name'), destination => at('m.guarded', 'name') })->{status}, $run->[1], "check_commits judges the run with $run->[0]");
+	is(ask(renameTable => {}, { source => at('m.tmp', 'name'), destination => at('m.guarded', 'name') })->{status}, $run->[1], "a check judges the run with $run->[0]");
 }
+is(sql(q{SELECT alert FROM bifang.consumers WHERE foreign_table = 'm.guarded'::regclass}), 'lost', 'a swap tells that it has ended the consumers');
 drop('m.guarded');
 create('m.guarded', 'v');
 like(failure('INSERT INTO m.guarded VALUES (0)'), qr/check[ ]constraint/x, 'and outlasts a drop and create');

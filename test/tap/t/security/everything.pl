@@ -160,7 +160,7 @@ my %functions = (
 	'rest_flush(text,jsonb,integer,text,bytea)' => [ q{CALL bifang.rest_flush('lake', '{"namespace": ["v"], "table": "t"}')}, all => 'rows', shows => '^40[34]', alone => 0.5 ]);
 
 # Only PostgreSQL calls these. Whoever else does gets an error.
-my @internal = qw(access_method(internal) is_sampled("any") check_preloading() show_typed_tag() guard_deletes() guard_log() guard_restore() guard_write() merge_restore()
+my @internal = qw(access_method(internal) is_sampled("any") check_preloading() show_typed_tag() guard_deletes() guard_log() guard_restore() guard_rows() guard_write() merge_restore()
 	on_restore() on_restore_command() on_mirror_command() on_create_foreign_table() on_alter_foreign_table() on_alter_columns() on_table_command()
 	on_import_foreign_schema() on_alter_server() on_drop_server() on_drop_extension() on_typed_command());
 $functions{'fdw_handler()'} = [ 'SELECT bifang.fdw_handler() IS NULL', %open ];

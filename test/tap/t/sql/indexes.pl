@@ -124,7 +124,7 @@ like(said('BEGIN; CREATE TABLE whole (a int) PARTITION BY LIST (a); CREATE TABLE
 
 my $twice = 'INSERT INTO k VALUES (1, 1), (1, 2)';
 for (
-	'ADD UNIQUE (a); ALTER TABLE k RESET (primary_key); CREATE UNIQUE INDEX ON k (b)',
+	'ADD UNIQUE (a); CREATE UNIQUE INDEX ON k (b)',
 	'ADD PRIMARY KEY (a), ADD CONSTRAINT y UNIQUE (a)')
 {
 	like(said("DROP TABLE k; CREATE TABLE k (a int NOT NULL, b int NOT NULL); ALTER TABLE k $_"), qr/HINT: +A lake table has one key/, "$_ is a second key");
@@ -143,7 +143,7 @@ is(sql(q{CREATE TABLE above (a int NOT NULL) PARTITION BY LIST (a); CREATE TABLE
 # LIKE
 sql(q{CREATE TABLE model (id int PRIMARY KEY, ts date, v int CHECK (v > 0)) WITH (partition_by = 'month(ts)'); CREATE INDEX ON model (v);
 	SELECT bifang.set_sort_order('model', 'v DESC, truncate(10, id)'); CREATE TABLE copy (LIKE model INCLUDING ALL);
-	CREATE TABLE divided (LIKE model INCLUDING ALL) PARTITION BY RANGE (ts); CREATE TEMP TABLE staging (LIKE model INCLUDING ALL)});
+	CREATE TABLE divided (LIKE model INCLUDING ALL EXCLUDING INDEXES) PARTITION BY RANGE (ts); CREATE TEMP TABLE staging (LIKE model INCLUDING ALL)});
 is(join(' / ', map { option('copy', $_) } qw(primary_key partition_by indexes)) . filters('copy'), 'id / month(ts) / copy_v_idx (v)v', 'LIKE copies the key and the layout');
 is(sql("SELECT @{[ metadata('copy') ]}->'sort-orders'->-1->'fields' = @{[ metadata('model') ]}->'sort-orders'->-1->'fields'"), 't', 'and the sort order');
 is(sql(q{SELECT string_agg(conname, ' ' ORDER BY conname) FROM pg_constraint WHERE conrelid IN ('copy'::regclass, 'divided'::regclass) AND contype = 'c'}),
@@ -159,9 +159,11 @@ is($node->safe_psql('restored', q{DROP INDEX model_v_idx; SELECT string_agg(conn
 
 sql('CREATE DATABASE heaps');
 $node->safe_psql('heaps', 'CREATE TABLE users (id int PRIMARY KEY, email text NOT NULL UNIQUE); CREATE INDEX ON users (email)');
-$node->command_checks_all([ 'sh', '-c', 'pg_dump --no-table-access-method heaps | psql -q -v ON_ERROR_STOP=1 postgres' ], 0, [], [qr/replaces its unique constraint "users_email_key"/],
-	'a dump of heap tables restores');
-is(option('users', 'primary_key') . filters('users'), 'idemail', 'and its primary key wins');
+my @restore = ('sh', '-c', 'pg_dump --no-table-access-method heaps | psql -q -1 -v ON_ERROR_STOP=1 -f - postgres');
+$node->command_checks_all(\@restore, 3, [], [qr/ERROR.*"users"/x], 'a dump of a heap table with two keys is refused');
+$node->safe_psql('heaps', 'ALTER TABLE users DROP CONSTRAINT users_email_key');
+$node->command_ok(\@restore, 'with one key it restores');
+is(option('users', 'primary_key') . filters('users'), 'idemail', 'with its indexes');
 
 # Storage parameters
 like(said(q{CREATE TABLE filled (i int) WITH (fillfactor = 70, oids = false, toast.autovacuum_enabled = off, key_column = 'i')}),

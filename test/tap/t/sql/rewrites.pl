@@ -206,7 +206,7 @@ for ([ q{LIST ((k COLLATE "und-x-icu" < 'a'))}, 'IN (true)', '23514' ], [ q{LIST
 }
 
 like(error_of(q{BEGIN; SELECT bifang.create_table('lake', 'public', 'keyless', 'id bigint not null primary key'); ROLLBACK}),
-	qr/WARNING: .* can[ ]only[ ]be[ ]NOT[ ]NULL/x, 'bifang.create_table() tells of a constraint that it ignores');
+	qr/ERROR: .* can[ ]only[ ]be[ ]NOT[ ]NULL/x, 'bifang.create_table() refuses a constraint that it cannot keep');
 
 is(state_of(q{BEGIN; CREATE FOREIGN TABLE worded (k text) SERVER lake; INSERT INTO worded VALUES ('NULL');
 	ALTER TABLE worded ADD CONSTRAINT listed CHECK (coalesce(k = ANY ('{NULL,b}'), false)) NOT VALID;

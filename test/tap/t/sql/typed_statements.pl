@@ -112,9 +112,10 @@ for my $case ([ 'whole', 'month(day)|update|v' ], [ 'bare', q{||} ], [ 'own', 'y
 	is(join(q{|}, map { option($case->[0], $_) } qw(partition_by on_conflict key_column)), $case->[1], "the layout of the copy $case->[0]");
 }
 like(complaints('CREATE TABLE h (a int UNIQUE, b int); CREATE UNIQUE INDEX by_b ON h (b); CREATE INDEX plain ON h (a, b); CREATE TABLE like_h (LIKE h INCLUDING ALL) USING bifang'),
-	qr/\A(?!.*plain).*WARNING.*h_a_key.*WARNING.*by_b/sx, 'a WARNING names each unique index that is left out');
-like(complaints('CREATE TABLE parent (LIKE source INCLUDING ALL) PARTITION BY LIST (id); CREATE TABLE child PARTITION OF parent DEFAULT USING bifang'),
-	qr/\A(?!.*ERROR).*WARNING.*primary[ ]key/sx, 'and the key that would keep lake partitions from a parent');
+	qr/ERROR.*h_a_key.*EXCLUDING[ ]INDEXES/sx, 'a unique index that cannot be the key is refused');
+like(complaints('CREATE TABLE two (id int PRIMARY KEY, email text NOT NULL UNIQUE); CREATE TABLE like_two (LIKE two INCLUDING ALL) USING bifang'), qr/ERROR.*two_email_key/x, 'and so is a second one');
+like(complaints('CREATE TABLE parent (LIKE source INCLUDING ALL) PARTITION BY LIST (id)'), qr/ERROR.*primary[ ]key/x, 'and the key that would keep lake partitions from a parent');
+is(complaints('CREATE TABLE parent (LIKE source INCLUDING ALL EXCLUDING INDEXES) PARTITION BY LIST (id); CREATE TABLE child PARTITION OF parent DEFAULT USING bifang'), q{}, 'the hint helps');
 
 # ---- options that an earlier release stored
 

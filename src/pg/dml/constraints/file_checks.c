@@ -1,29 +1,34 @@
 /*
- * pg/ddl/columns/file_checks.c: see file_checks.h.
+ * pg/dml/constraints/file_checks.c: see file_checks.h.
  *
  * Only the columns that a rule needs are read. Their conversion checks domains and type modifiers,
  * as it does in a scan.
  */
-#include "pg/ddl/columns/file_checks.h"
+#include "pg/dml/constraints/file_checks.h"
 
 #include "access/relation.h"
 #include "access/sysattr.h"
 #include "executor/executor.h"
 #include "miscadmin.h"
 #include "optimizer/optimizer.h"
+#include "rewrite/rewriteHandler.h"
+#include "utils/builtins.h"
 #include "utils/lsyscache.h"
 #include "utils/partcache.h"
+#include "utils/typcache.h"
 
+#include "pg/catalog/option/options.h"
 #include "pg/catalog/type_chooser.h"
 #include "pg/convert/out.h"
 #include "pg/convert/typemap.h"
-#include "pg/ddl/options/table_options.h"
-#include "pg/ddl/tables/key_name.h"
-#include "pg/ddl/tables/probe.h"
+#include "pg/scan/read/past.h"
 #include "pg/server/columns.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
+#include "pg/server/roles.h"
 #include "pg/server/sql.h"
+#include "pg/server/version.h"
+#include "pg/table/binding.h"
 
 /* The most bytes of one column's values that are converted at a time. */
 #define SLICE_BYTES ((int64) 1 << 20)
@@ -32,6 +37,7 @@ typedef struct Condition
 {
 	const char *name; /* for the message */
 	Expr *expr;
+	Form_pg_attribute generated; /* the column whose value `expr` gives; NULL: `expr` is a test */
 	ExprState *state;
 } Condition;
 
@@ -40,6 +46,7 @@ typedef struct Column
 	Form_pg_attribute att;
 	int32 field;
 	bool refuses_null;
+	BifangColumnIn *as_key; /* set if equal values of this key column can have several spellings */
 	BifangOut *out;
 	Datum *values;
 	bool *is_null;
@@ -52,30 +59,48 @@ typedef struct Rules
 	List *conditions; /* Condition * */
 	List *columns;	  /* Column * */
 	ExprContext *context;
+	BfArena *spelled;
 } Rules;
 
 /* Finding the rules ---------------------------------------------------------------------------- */
 
-static List *
-conditions_of(Oid relid, const TupleConstr *constr, BifangCheckedRules which)
+/* Such a constraint only carries the name of a key. */
+static bool
+is_always_true(const Expr *expr)
 {
-	List *all = NIL;
+	const NullTest *test = (const NullTest *) expr;
 
-	if (which == BIFANG_RULES_BOUNDS)
-	{
-		Expr *bounds = get_partition_qual_relid(relid);
+	return IsA(test, NullTest) && test->nulltesttype == IS_NOT_NULL && IsA(test->arg, Const) &&
+		   !test->argisrow && !((const Const *) test->arg)->constisnull;
+}
 
-		return bounds != NULL ? list_make1(BIFANG_NEW(Condition, "partition constraint", bounds))
-							  : NIL;
-	}
-	for (int i = 0; constr != NULL && i < constr->num_check; i++)
+static List *
+conditions_of(Relation rel, TupleDesc desc, const BfSchema *schema, BifangCheckedRules which)
+{
+	Expr *bounds = get_partition_qual_relid(RelationGetRelid(rel));
+	List *all =
+		bounds != NULL ? list_make1(BIFANG_NEW(Condition, "partition constraint", bounds)) : NIL;
+
+	for (int i = 0; desc->constr != NULL && i < desc->constr->num_check; i++)
 	{
-		const ConstrCheck *check = &constr->check[i];
+		const ConstrCheck *check = &desc->constr->check[i];
 		const char *name = psprintf("check constraint \"%s\"", check->ccname);
+		Expr *expr = stringToNode(check->ccbin);
 
-		if (bifang_check_is_enforced(check) &&
-			!bifang_has_text(bifang_key_names(relid), check->ccname))
-			all = lappend(all, BIFANG_NEW(Condition, name, stringToNode(check->ccbin)));
+		if (bifang_check_is_enforced(check) && !is_always_true(expr) &&
+			(check->ccvalid || which == BIFANG_RULES_OF_NEW_ROWS))
+			all = lappend(all, BIFANG_NEW(Condition, name, expr));
+	}
+	for (int i = 0; i < desc->natts; i++)
+	{
+		Form_pg_attribute att = TupleDescAttr(desc, i);
+
+		if (att->attgenerated == ATTRIBUTE_GENERATED_STORED &&
+			bifang_column_field(schema, att) >= 0)
+			all = lappend(all, BIFANG_NEW(Condition,
+										  psprintf("the expression of generated column \"%s\"",
+												   NameStr(att->attname)),
+										  (Expr *) build_column_default(rel, att->attnum), att));
 	}
 	return all;
 }
@@ -90,31 +115,59 @@ has_own_type(Form_pg_attribute att, const BfField *field)
 		   typmod != att->atttypmod;
 }
 
+/* Returns NULL unless the field is in the key, and is text that the column's type would respell. */
+static BifangColumnIn *
+key_writer_of(const BifangKey *key, Form_pg_attribute att, const BfSchema *schema, int32 field)
+{
+	for (int32 i = 0; key != NULL && i < key->is.n; i++)
+	{
+		BifangColumnIn *in;
+		bool is_literal;
+
+		if (key->fields[i] != field)
+			continue;
+		is_literal = bifang_column_is_literal(att->attrelid, att->attnum);
+		if (!is_literal && getBaseType(att->atttypid) != BPCHAROID)
+			break;
+		in = palloc0(sizeof *in);
+		bifang_in_prepare(in, &schema->fields[field], att, is_literal);
+		return in;
+	}
+	return NULL;
+}
+
 /* A column whose field an engine has dropped counts as NULL. */
 static Rules
-rules_of(Oid relid, const BfSchema *schema, BifangCheckedRules which)
+rules_of(Oid relid, const BfSchema *schema, const BifangKey *key, BifangCheckedRules which)
 {
 	Relation rel = relation_open(relid, NoLock);
 	Rules r = {relid, CreateTupleDescCopyConstr(RelationGetDescr(rel))};
-	const bool with_types = which == BIFANG_RULES_CONSTRAINTS;
+	const bool is_new = which == BIFANG_RULES_OF_NEW_ROWS;
 	Bitmapset *used = NULL;
 
+	r.conditions = conditions_of(rel, r.desc, schema, which);
 	relation_close(rel, NoLock);
-	r.conditions = conditions_of(relid, r.desc->constr, which);
 	bifang_foreach (const Condition, c, r.conditions)
+	{
 		pull_varattnos((Node *) c->expr, 1, &used);
+		if (c->generated != NULL)
+			used = bms_add_member(used, c->generated->attnum - FirstLowInvalidHeapAttributeNumber);
+	}
 	for (int i = 0; i < r.desc->natts; i++)
 	{
 		Form_pg_attribute att = TupleDescAttr(r.desc, i);
 		const int32 f = bifang_column_field(schema, att);
-		const bool refuses_null = with_types && att->attnotnull;
+		const bool refuses_null =
+			att->attnotnull && f >= 0 && (is_new || !schema->fields[f].required);
+		BifangColumnIn *as_key = key_writer_of(key, att, schema, f);
 		const bool is_used =
+			as_key != NULL ||
 			bms_is_member(att->attnum - FirstLowInvalidHeapAttributeNumber, used) ||
 			bms_is_member(InvalidAttrNumber - FirstLowInvalidHeapAttributeNumber, used);
 
 		if (f >= 0 &&
-			(is_used || refuses_null || (with_types && has_own_type(att, &schema->fields[f]))))
-			r.columns = lappend(r.columns, BIFANG_NEW(Column, att, f, refuses_null));
+			(is_used || refuses_null || (is_new && has_own_type(att, &schema->fields[f]))))
+			r.columns = lappend(r.columns, BIFANG_NEW(Column, att, f, refuses_null, as_key));
 	}
 	return r;
 }
@@ -122,12 +175,47 @@ rules_of(Oid relid, const BfSchema *schema, BifangCheckedRules which)
 bool
 bifang_has_rules(Oid relid, const BfSchema *schema, BifangCheckedRules rules)
 {
-	const Rules r = rules_of(relid, schema, rules);
+	const Rules r = rules_of(relid, schema, NULL, rules);
 
 	return r.conditions != NIL || r.columns != NIL;
 }
 
 /* Checking rows -------------------------------------------------------------------------------- */
+
+/* A stored value can have another scale or spelling, so the type's equality decides. A type that
+ * has none is compared by its text. */
+static bool
+are_equal(Form_pg_attribute att, Datum a, Datum b)
+{
+	TypeCacheEntry *type = lookup_type_cache(att->atttypid, TYPECACHE_EQ_OPR_FINFO);
+	bool is_varlena;
+	Oid output;
+
+	if (OidIsValid(type->eq_opr))
+		return DatumGetBool(FunctionCall2Coll(&type->eq_opr_finfo, att->attcollation, a, b));
+	getTypeOutputInfo(att->atttypid, &output, &is_varlena);
+	return strcmp(OidOutputFunctionCall(output, a), OidOutputFunctionCall(output, b)) == 0;
+}
+
+static bool
+holds(const Condition *c, ExprContext *context)
+{
+	const TupleTableSlot *row = context->ecxt_scantuple;
+	MemoryContext caller;
+	bool is_null, is_equal;
+	Datum value;
+	int at;
+
+	if (c->generated == NULL)
+		return ExecCheck(c->state, context);
+	at = c->generated->attnum - 1;
+	caller = MemoryContextSwitchTo(context->ecxt_per_tuple_memory);
+	value = ExecEvalExpr(c->state, context, &is_null);
+	is_equal = is_null == row->tts_isnull[at] &&
+			   (is_null || are_equal(c->generated, value, row->tts_values[at]));
+	MemoryContextSwitchTo(caller);
+	return is_equal;
+}
 
 static void
 check_row(const Rules *r, int32 row)
@@ -146,11 +234,35 @@ check_row(const Rules *r, int32 row)
 	}
 	ExecStoreVirtualTuple(slot);
 	bifang_foreach (const Condition, c, r->conditions)
-		if (!ExecCheck(c->state, r->context))
+		if (!holds(c, r->context))
 			ereport(ERROR, (errcode(ERRCODE_CHECK_VIOLATION),
 							errmsg("a row of relation \"%s\" violates %s", get_rel_name(r->relid),
 								   c->name)));
 	ResetExprContext(r->context);
+}
+
+/* The index compares bytes, so '1e3' would be another key than 1000. */
+static void
+check_spelling(const Rules *r, const Column *c, const BfVector *stored, BifangRowNumbers slice)
+{
+	for (int32 i = 0; i < slice.n; i++)
+	{
+		BfValue theirs, ours;
+		BfVector one;
+
+		if (c->is_null[i] || !bf_vector_get(stored, bifang_row(&slice, i), &theirs))
+			continue;
+		bf_arena_reset(r->spelled);
+		BIFANG_CALL(bf_vector_init_field, r->spelled, &one, c->as_key->field, 1);
+		bifang_in_store(c->as_key, &one, 0, c->values[i], false, r->spelled);
+		one.n = 1;
+		if (bf_vector_get(&one, 0, &ours) && bf_value_compare(&ours, &theirs) != 0)
+			ereport(ERROR, (errcode(ERRCODE_INTEGRITY_CONSTRAINT_VIOLATION),
+							errmsg("a value of key column \"%s\" of relation \"%s\" is not spelled "
+								   "as PostgreSQL prints type %s",
+								   NameStr(c->att->attname), get_rel_name(r->relid),
+								   format_type_with_typemod(c->att->atttypid, c->att->atttypmod))));
+	}
 }
 
 static void
@@ -172,6 +284,9 @@ check_batch(void *arg, const BfBatch *batch)
 		bifang_foreach (const Column, c, r->columns)
 			(void) bifang_out_convert(c->out, &batch->cols[foreach_current_index(c)], &slice,
 									  c->values, c->is_null);
+		bifang_foreach (const Column, c, r->columns)
+			if (c->as_key != NULL)
+				check_spelling(r, c, &batch->cols[foreach_current_index(c)], slice);
 		for (int32 i = 0; i < slice.n; i++)
 			check_row(r, i);
 		done += slice.n;
@@ -210,17 +325,19 @@ become_owner(Oid relid)
 }
 
 void
-bifang_check_file_rows(Oid relid, const BifangFileRows *rows, BifangCheckedRules rules)
+bifang_check_file_rows(Oid relid, const BifangFileRows *rows, const BifangKey *key,
+					   BifangCheckedRules rules)
 {
 	const BifangIdentitySwitch caller = become_owner(relid);
 	const BfSchema *schema = rows->lake->table->schema;
-	Rules r = rules_of(relid, schema, rules);
+	Rules r = rules_of(relid, schema, key, rules);
 	int32 *fields = palloc(sizeof *fields * (Size) list_length(r.columns));
 	const BfProjection projection = {schema, fields, list_length(r.columns)};
 	EState *estate = CreateExecutorState();
 	BifangOptions o;
 
 	bifang_options_get(relid, &o);
+	r.spelled = bifang_arena(estate->es_query_cxt, "key", BIFANG_ARENA_MAX_SCAN);
 	r.context = GetPerTupleExprContext(estate);
 	r.context->ecxt_scantuple =
 		ExecStoreAllNullTuple(MakeSingleTupleTableSlot(r.desc, &TTSOpsVirtual));
@@ -232,7 +349,7 @@ bifang_check_file_rows(Oid relid, const BifangFileRows *rows, BifangCheckedRules
 		prepare_column(c, &o, schema);
 		fields[foreach_current_index(c)] = c->field;
 	}
-	bifang_foreach_int (file, rows->files)
+	bifang_foreach_int (file, r.conditions != NIL || r.columns != NIL ? rows->files : NIL)
 	{
 		bifang_foreach (const Column, c, r.columns)
 			bifang_out_begin(c->out, rows->lake->plan->files[file].path);

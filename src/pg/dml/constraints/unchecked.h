@@ -1,0 +1,29 @@
+/*
+ * pg/dml/constraints/unchecked.h: rows of other engines that no commit's check has seen.
+ *
+ * They come from an outside catalog, with an imported table's identifier fields, or from before
+ * release 0.7, and are recorded in pg/catalog/work/suspects.h. A query checks them before it reads
+ * the table, and fails if one violates a constraint. The first check that passes deletes the
+ * record. UPDATE and DELETE of the table make no check, because they are the repair.
+ */
+#ifndef BIFANG_PG_DML_CONSTRAINTS_UNCHECKED_H
+#define BIFANG_PG_DML_CONSTRAINTS_UNCHECKED_H
+
+#include "postgres.h"
+
+#include "executor/execdesc.h"
+
+#include "iceberg/table/table.h"
+
+/* Returns the lowest sequence number of the files that other engines have brought onto main between
+ * two states of a local copy, or BIFANG_NO_SUSPECT. */
+extern int64 bifang_first_unchecked(const BfIceMetadata *before, const BfIceMetadata *after);
+/* Raises if a started query reads a table whose rows violate a constraint. Called for every
+ * statement of the session. */
+extern void bifang_check_unchecked(const QueryDesc *query);
+/* Checks the table's recorded rows, which spares queries that work. A violation is left to them. */
+extern void bifang_try_to_check(Oid relid);
+/* Calls `work`, whose queries return the rows as they are. */
+extern void bifang_with_unchecked_rows(void (*work)(void *arg), void *arg);
+
+#endif
