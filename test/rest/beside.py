@@ -299,7 +299,7 @@ def beside_flink(program: Program) -> None:
 
     create(table, FIRST_ROWS)
     with open(output, "w") as rows, open(LOGS / "flink.log", "a") as log:
-        stream = subprocess.Popen([*java("Stream", "flink"), table], stdout=rows, stderr=log)
+        stream = subprocess.Popen([*java("Stream", "flink2"), table], stdout=rows, stderr=log)
     try:
         wait_until("Flink streams", streamed)
         with Engine("duckdb") as engine:
@@ -333,7 +333,7 @@ def flink_upserts() -> None:
 
     sql(f"CREATE TABLE {table} (id int PRIMARY KEY, v int) USING bifang; GRANT SELECT, INSERT, UPDATE, DELETE ON {table} TO engine")
     with open(output, "w") as ids, open(LOGS / "flink.log", "a") as log, at_rate(upsert, 20), at_rate(transaction, 10), at_rate(sample, 1):
-        command = [*java("Upserts", "flink"), table, str(origin), str(UPSERT_SECONDS)]
+        command = [*java("Upserts", "flink2"), table, str(origin), str(UPSERT_SECONDS)]
         job = subprocess.run(command, stdout=ids, stderr=log, timeout=2 * UPSERT_SECONDS + 300, check=False)
     theirs = {int(line) for line in output.read_text().split()}
     print(f"  Flink wrote {len(theirs)} keys and PostgreSQL {len(ours)}, of which both wrote {len(theirs & ours)}", flush=True)

@@ -180,8 +180,9 @@ class Engine:
 def java(name: str, jars: str) -> list[Any]:
     """Compiles a program of this folder, and returns the command that runs it."""
     path = f"{WORK}/classes:{PEERS}/{jars}-jars/*"
-    subprocess.run(["javac", "-J-XX:TieredStopAtLevel=1", "-proc:none", "-nowarn", "-cp", path, "-d", WORK / "classes", HERE / f"{name}.java"], check=True)
-    return [*JAVA, "-cp", path, name]
+    tools = Path(os.environ["FLINK_JAVA_BIN"] if jars == "flink2" else "")
+    subprocess.run([tools / "javac", "-J-XX:TieredStopAtLevel=1", "-proc:none", "-nowarn", "-cp", path, "-d", WORK / "classes", HERE / f"{name}.java"], check=True)
+    return [tools / "java", *JAVA[1:], "-cp", path, name]
 
 
 def set_up() -> None:
@@ -497,7 +498,7 @@ def flink(program: Program) -> None:
     sql("CREATE FOREIGN TABLE clicks (id int) SERVER lake; CREATE TABLE clicks_twin (id int); GRANT SELECT ON clicks TO engine")
     click()
     with open(output, "w") as rows, open(LOGS / "flink.log", "w") as log:
-        stream = subprocess.Popen([*java("Stream", "flink"), "clicks"], stdout=rows, stderr=log)
+        stream = subprocess.Popen([*java("Stream", "flink2"), "clicks"], stdout=rows, stderr=log)
     try:
         wait_until("Flink streams", streamed)
         with Engine("pyiceberg") as engine, repeating(click, 0.3):

@@ -14,6 +14,9 @@
 # It needs Java, Maven, Python and, for Trino, micromamba. What cannot be had is skipped, loudly and counted.
 # shellcheck source=test/lib.sh
 . "$(dirname "$0")/../lib.sh"
+# Flink runs on the default Java, and the other engines on the one that install.sh chooses.
+FLINK_JAVA_BIN=$(dirname "$(command -v javac)")
+export FLINK_JAVA_BIN
 # shellcheck source=test/catalogs/install.sh
 . "$ROOT/test/catalogs/install.sh"
 
@@ -34,9 +37,10 @@ for part in "$@"; do
 				org.slf4j:slf4j-nop:2.0.17 "${hadoop[@]}"
 			;;
 		flink | upserts)
-			jars flink org.apache.iceberg:iceberg-flink-runtime-1.20:1.10.0 "${hadoop[@]}" \
-				org.apache.flink:flink-{clients,streaming-java,table-runtime,table-common,table-api-java-bridge}:1.20.1 \
-				org.apache.flink:flink-{connector-files,connector-base,metrics-dropwizard}:1.20.1
+			# Flink 2.1 is the newest for which Iceberg has a runtime.
+			jars flink2 org.apache.iceberg:iceberg-flink-runtime-2.1:1.12.0 org.apache.hadoop:hadoop-client-{api,runtime}:3.5.0 \
+				org.apache.flink:flink-{clients,streaming-java,table-runtime,table-common,table-api-java-bridge}:2.1.0 \
+				org.apache.flink:flink-{connector-files,connector-base,connector-datagen,metrics-dropwizard}:2.1.0
 			;;
 		dbt | dlt)
 			# Later versions of dbt download a program while they are installed.

@@ -335,7 +335,7 @@ is(sql("SET ROLE guest; TABLE $long"), 1, 'a table that cannot follow the first 
 like(failure("INSERT INTO $long VALUES (1)"), qr/duplicate[ ]key/x, 'and its key');
 
 create('m.guarded', 'v');
-sql(q{ALTER TABLE m.guarded ADD CHECK (v > 0); SELECT FROM bifang.create_consumer('m.guarded', 'rollup', existing_rows => false)});
+sql('ALTER TABLE m.guarded ADD CHECK (v > 0)');
 move('m.guarded', 'm.backup');
 for my $run ([ -1, 400 ], [ -2, 400 ], [ 3, 204 ])
 {
@@ -344,6 +344,11 @@ for my $run ([ -1, 400 ], [ -2, 400 ], [ 3, 204 ])
 	fill('m.tmp', $run->[0]);
 	is(ask(renameTable => {}, { source => at('m.tmp', 'name'), destination => at('m.guarded', 'name') })->{status}, $run->[1], "a check judges the run with $run->[0]");
 }
+sql(q{SELECT FROM bifang.create_consumer('m.guarded', 'rollup', existing_rows => false)});
+create('m.tmp', 'v');
+move('m.guarded', 'm.backup');
+move('m.tmp', 'm.guarded');
+drop('m.backup');
 is(sql(q{SELECT alert FROM bifang.consumers WHERE foreign_table = 'm.guarded'::regclass}), 'lost', 'a swap tells that it has ended the consumers');
 drop('m.guarded');
 create('m.guarded', 'v');
