@@ -7,6 +7,7 @@
 #include "iceberg/commit/write_properties.h"
 #include "iceberg/commit/commit_internal.h"
 #include "iceberg/commit/commit_thin.h"
+#include "iceberg/table/checkpoints.h"
 #include "iceberg/table/private.h"
 #include "iceberg/spec/shared.h"
 #include "vec/key.h"
@@ -598,6 +599,7 @@ bfi_commit_publish(BfiCommit *c, const char **metadata_path, BfError *err)
 	BF_ASSERT(c->now_ms >= c->table->metadata->last_updated_ms);
 	BF_TRY(bfi_json_set(c->root, "last-updated-ms", json_integer(c->now_ms), err));
 	BF_TRY(bfi_commit_keep_boundary(c->arena, c->table->metadata, c->root, err));
+	BF_TRY(bf_ice_record_checkpoints(c->arena, c->table->metadata, c->root, err));
 	BF_TRY(
 		bf_location_record(c->arena, &c->table->location, c->table->metadata_path, &recorded, err));
 	BF_TRY(bfi_metadata_log(c->table->metadata, recorded, c->root, err));

@@ -5,6 +5,7 @@
 
 #include "base/ascii.h"
 #include "iceberg/spec/shared.h"
+#include "iceberg/table/checkpoints.h"
 #include "iceberg/table/internal.h"
 #include "iceberg/table/history.h"
 
@@ -229,6 +230,8 @@ bf_ice_check_successor(BfArena *a, const BfIceMetadata *old, const BfIceMetadata
 
 		if (was == NULL)
 			BF_TRY(check_source(old, s, err));
+		if (was == NULL && s->sequence_number > old->last_sequence_number)
+			BF_TRY(bf_ice_check_checkpoint(a, old, s, err));
 		if (was == NULL && is_first(s) && *after[i] == '\0')
 			BF_TRY(check_first(old, s, err));
 		if (was == NULL && bf_ice_summary(s, BF_ICE_COVERED_PARQUET) == NULL)

@@ -43,7 +43,6 @@ typedef struct Expiry
 	bool is_quiet; /* the caller itself looks at what has stayed */
 	TimestampTz started_at;
 	List *consumers;		  /* those that need the history since their positions */
-	int64 surplus_id;		  /* the snapshot with a checkpoint that is not kept; -1 = none */
 	BfIceExpired gone;		  /* by this try */
 	const BfIceTable *before; /* of a local copy whose main expires in this try */
 	BfIceExpired sum;		  /* of all tables */
@@ -146,11 +145,9 @@ write_expiry(void *arg, BfArena *a, const BifangTable *t)
 {
 	Expiry *e = arg;
 	const BfIceExpiry rule = rule_of(e, t);
-	const BfIceSnapshot *surplus = bf_ice_checkpoints(t->ice->metadata).surplus;
 	BfIceTable held = *t->ice;
 
 	e->before = bf_ice_is_local_copy(t->ice->metadata) && !rule.branch_only ? t->ice : NULL;
-	e->surplus_id = surplus != NULL ? surplus->id : -1;
 	held.hold = bifang_consumers_hold(e->consumers);
 	return BIFANG_RESULT(const char *, bf_ice_expire, a, &held, &rule, &e->gone);
 }
@@ -192,13 +189,6 @@ expired(void *arg, const BifangTable *t)
 	e->sum.refs += e->gone.refs;
 	if (e->before != NULL)
 		bifang_outside_files_queue(t->row.id, e->before, t->ice);
-	if (e->surplus_id != -1 && bf_ice_snapshot(t->ice->metadata, e->surplus_id) == NULL)
-		ereport(WARNING,
-				(errmsg("the last checkpoint of a streaming writer of \"%s\" has expired",
-						get_rel_name(t->options.relid)),
-				 errdetail("It was in snapshot " INT64_FORMAT ". A table keeps the checkpoints of "
-						   "its %d most recent writers.",
-						   e->surplus_id, BF_ICE_WRITERS_MAX)));
 	bifang_publish_forget(t);
 	log_job(e, t, "expire", e->gone.snapshots);
 }

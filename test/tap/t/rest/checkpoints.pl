@@ -27,7 +27,7 @@ sub chain
 }
 
 # A writer's commit, whose snapshot has the files of its parent.
-sub commit
+sub request
 {
 	my (%summary) = @_;
 	my $m = metadata();
@@ -37,9 +37,11 @@ sub commit
 	my $body = encode_json({ requirements => [], updates => [ { action => 'add-snapshot', snapshot => \%snapshot },
 		{ action => 'set-snapshot-ref', 'ref-name' => 'main', type => 'branch', 'snapshot-id' => $snapshots } ] });
 
-	sql(qq{SELECT status FROM bifang.rest_request('lake', 'updateTable', '{"namespace": ["public"], "table": "s"}', convert_to('$body', 'UTF8'))}) == 200 or die "the commit fails\n";
-	return;
+	return qq{SELECT status FROM bifang.rest_request('lake', 'updateTable', '{"namespace": ["public"], "table": "s"}', convert_to('$body', 'UTF8'))};
 }
+
+sub commit { my (%summary) = @_; return sql(request(%summary)) == 200 || die "the commit fails\n"; }
+sub refusal { my (%summary) = @_; return (outcome($node, request(%summary)))[2]; }
 
 # What the three writers find when they start again.
 sub found
@@ -81,7 +83,13 @@ is(found(), $all, 'nor a table whose commits expire snapshots');
 commit(flink("batch $_" => '9223372036854775807')) for 1 .. 9;
 is((outcome($node, q{SELECT bifang.expire('s', '0')}))[2] . found(), $all, 'jobs that have ended take no room');
 commit(flink("other $_" => 1)) for 1 .. 6;
-like((outcome($node, q{SELECT bifang.expire('s', '0')}))[2] . found(), qr/WARNING:..the.last.checkpoint.*none.20/sx, 'the oldest of nine writers goes with a warning');
+like((outcome($node, q{SELECT bifang.expire('s', '0')}))[2] . found(), qr/^none.20/x, 'the oldest of nine writers goes');
+like(refusal(flink(job => $_)), qr/refused.*has\ checkpoint\ $_\ of\ writer\ job\ already/x, "it cannot commit checkpoint $_ again") for 9, 10;
+ok(commit(flink(job => 11)), 'but it can go on');
+commit(flink(late => 1));
+sql(q{SELECT bifang.expire('s', '0')});
+like(refusal(%$_), qr/refused.*already/x, 'nor can Spark or Kafka Connect repeat a checkpoint')
+	for { 'spark.sql.streaming.queryId' => 'query', 'spark.sql.streaming.epochId' => '20' }, { 'kafka.connect.offsets.control.group' => '{"0":30}' };
 is(sql(q{SELECT sum(i) FROM s; SELECT * FROM bifang.check('s') WHERE severity = 'error'}), 263, 'the rows are what they were');
 $clock->finish;
 done_testing();
