@@ -9,7 +9,7 @@
 
 #include "pg/dml/apply/key_values.h"
 #include "pg/dml/change/statements.h"
-#include "pg/dml/change/variant_types.h"
+#include "pg/dml/change/kept_values.h"
 #include "pg/dml/keys/keys.h"
 
 struct BifangRowWriter
@@ -103,7 +103,7 @@ bifang_row_writer_end(BifangRowWriter *w)
 }
 
 void
-bifang_check_rows_are_whole(Relation rel, bool checks_variants)
+bifang_check_rows_are_whole(Relation rel, bool checks_files)
 {
 	Snapshot snap = RegisterSnapshot(GetLatestSnapshot());
 	const BifangBinding *b = bifang_binding(rel, "alter", true);
@@ -116,8 +116,8 @@ bifang_check_rows_are_whole(Relation rel, bool checks_variants)
 						errdetail_internal("%s", why),
 						errhint("Declare the columns as the lake table has them, with the options "
 								"out_of_range and invalid_text set to 'error'.")));
-	if (checks_variants)
-		bifang_variant_guard_check_all(bifang_variant_guard_new(b, NULL, snap));
+	if (checks_files)
+		bifang_kept_values_check_all(bifang_kept_values_new(b, NULL, snap));
 	UnregisterSnapshot(snap);
 }
 

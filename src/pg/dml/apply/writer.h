@@ -48,8 +48,8 @@ extern void bifang_row_writer_delete(BifangRowWriter *w, TupleTableSlot *key);
 extern void bifang_row_writer_end(BifangRowWriter *w);
 
 /* Raises if rows that are read through the foreign table and written again would lose something.
- * With `checks_variants`, the data files are searched for types that jsonb lacks. */
-extern void bifang_check_rows_are_whole(Relation rel, bool checks_variants);
+ * With `checks_files`, the data files are searched for values that would change. */
+extern void bifang_check_rows_are_whole(Relation rel, bool checks_files);
 /* Deletes all rows without blocking readers. No writer may be open. */
 extern void bifang_delete_all_rows(Relation rel, const BifangWriteRules *rules);
 

@@ -29,7 +29,7 @@
 #include "pg/dml/change/internal.h"
 #include "pg/dml/change/row_digests.h"
 #include "pg/dml/change/turn.h"
-#include "pg/dml/change/variant_types.h"
+#include "pg/dml/change/kept_values.h"
 #include "pg/server/error.h"
 #include "pg/server/lists.h"
 #include "pg/table/write/choices.h"
@@ -45,7 +45,7 @@ typedef struct Statement
 	AttrNumber whole_row;
 	BifangRowDeleter deleter;
 	BifangBatch *batch; /* NULL: there are none */
-	BifangVariantGuard *variants;
+	BifangKeptValues *kept;
 	bool checks_first; /* a constraint or policy may read the table, and must find the old row */
 	/* From the first row on. */
 	BifangFetch fetch;
@@ -164,8 +164,8 @@ begin_new_versions(Statement *s, const List *planned)
 	(void) bifang_modify_guard(m, s->estate, s->rri, BIFANG_KEY_UPDATE);
 	bifang_modify_allow_load(m, s->rri, NULL,
 							 s->node->mt_nrels == 1 ? outerPlan(s->node->ps.plan)->plan_rows : 0);
-	s->variants = bifang_variant_guard_new(
-		bifang_modify_binding(m), ExecGetUpdatedCols(s->rri, s->estate), s->estate->es_snapshot);
+	s->kept = bifang_kept_values_new(bifang_modify_binding(m),
+									 ExecGetUpdatedCols(s->rri, s->estate), s->estate->es_snapshot);
 }
 
 static void
@@ -346,7 +346,7 @@ take(Statement *s, TupleTableSlot *plan_slot, TupleTableSlot *old)
 	bifang_deleter_record(&s->deleter);
 	taken = bifang_batch_has_taken(s->batch) || take_newest(s, &v, old);
 	if (taken)
-		bifang_variant_guard_check(s->variants, v.source, v.row);
+		bifang_kept_values_check(s->kept, v.source, v.row);
 	MemoryContextSwitchTo(caller);
 	return taken ? v.planned : NULL;
 }

@@ -15,7 +15,7 @@
 #include "pg/catalog/log/ledgers.h"
 #include "pg/dml/change/fetch.h"
 #include "pg/dml/change/row_deleter.h"
-#include "pg/dml/change/variant_types.h"
+#include "pg/dml/change/kept_values.h"
 #include "pg/scan/source/key_index.h"
 #include "pg/server/error.h"
 #include "pg/table/binding.h"
@@ -173,7 +173,7 @@ typedef struct BifangGuard
 	/* These members are set while the guard is open. */
 	BifangKeyIndex *index;
 	BifangUnbound *unbound; /* columns that the foreign table lacks; NULL: no value can be erased */
-	BifangVariantGuard *variants;
+	BifangKeptValues *kept;
 	MemoryContext row_cxt;
 	BfArena *bytes;
 	BfVector *values; /* one row of each column of the key */

@@ -87,8 +87,8 @@ bifang_guard_open(Guard *u)
 	if (u->do_update != NULL)
 	{
 		(void) bifang_binding_check_newest(u->to);
-		u->variants =
-			bifang_variant_guard_new(u->to, ExecGetUpdatedCols(u->rri, u->estate), u->index->snap);
+		u->kept =
+			bifang_kept_values_new(u->to, ExecGetUpdatedCols(u->rri, u->estate), u->index->snap);
 	}
 	else if (u->action == BF_CONFLICT_UPDATE)
 		u->unbound = bifang_unbound_find(u->to, u->index);
@@ -430,7 +430,7 @@ bifang_guard_check_taken(Guard *u, const BifangKeyPlace *p, bool is_replaced)
 	if (p->file < 0)
 		return;
 	BIFANG_CALL(bf_ice_can_delete, lake->table->metadata, &lake->plan->files[p->file]);
-	bifang_variant_guard_check(u->variants, p->source, p->row);
+	bifang_kept_values_check(u->kept, p->source, p->row);
 }
 
 /* A row of the log may be newer than the scan's snapshot. */

@@ -1,55 +1,58 @@
 /*
- * pg/dml/change/variant_types.c: see variant_types.h.
+ * pg/dml/change/kept_values.c: see variant_types.h.
  */
-#include "pg/dml/change/variant_types.h"
+#include "pg/dml/change/kept_values.h"
 
 #include "access/sysattr.h"
 #include "utils/lsyscache.h"
 
 #include "pg/catalog/cache.h"
 #include "pg/catalog/point.h"
+#include "pg/dml/change/spelling.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "scan/variant_tags.h"
 
-struct BifangVariantGuard
+struct BifangKeptValues
 {
 	MemoryContext cxt;
 	BfArena *arena;
 	const BifangBinding *to; /* borrowed */
 	Snapshot snap;
-	BfVariantTags tags;		/* of the columns with variants that are not assigned */
-	const BifangLake *lake; /* NULL before the first row of a data file */
-	BfMap files;			/* the key of a source -> its place in the lake's plan */
-	bool *may_read;			/* by that place: access to the file has been checked */
-	bool checks_all;		/* the table is written again, and deleted rows are refused too */
+	BfVariantTags tags;		  /* of the columns with variants that are not assigned */
+	BifangSpelling *spelling; /* of the other columns that are not assigned; may be NULL */
+	const BifangLake *lake;	  /* NULL before the first row of a data file */
+	BfMap files;			  /* the key of a source -> its place in the lake's plan */
+	bool *may_read;			  /* by that place: access to the file has been checked */
+	bool checks_all;		  /* the table is written again, and deleted rows are refused too */
 };
 
-BifangVariantGuard *
-bifang_variant_guard_new(const BifangBinding *to, const Bitmapset *assigned, Snapshot snap)
+BifangKeptValues *
+bifang_kept_values_new(const BifangBinding *to, const Bitmapset *assigned, Snapshot snap)
 {
 	int32 *fields = palloc(sizeof *fields * (Size) to->n_cols);
-	BifangVariantGuard *g;
+	BifangSpelling *spelling = bifang_spelling_new(to, assigned);
+	BifangKeptValues *g;
 	int32 n = 0;
 
 	for (int32 i = 0; i < to->n_cols; i++)
 		if (bf_fields_have_variant(to->cols[i].field, 1) &&
 			!bms_is_member(to->cols[i].attnum - FirstLowInvalidHeapAttributeNumber, assigned))
 			fields[n++] = i;
-	if (n == 0)
+	if (n == 0 && spelling == NULL)
 		return NULL;
-	g = BIFANG_NEW(BifangVariantGuard, .cxt = CurrentMemoryContext,
+	g = BIFANG_NEW(BifangKeptValues, .cxt = CurrentMemoryContext,
 				   .arena =
-					   bifang_arena(CurrentMemoryContext, "variant types", BIFANG_ARENA_MAX_SCAN),
-				   .to = to, .snap = snap);
+					   bifang_arena(CurrentMemoryContext, "kept values", BIFANG_ARENA_MAX_SCAN),
+				   .to = to, .snap = snap, .spelling = spelling);
 	BIFANG_CALL(bf_variant_tags_init, &g->tags, g->arena, to->target.schema, fields, n);
 	bf_map_init(&g->files, g->arena, 0);
 	return g;
 }
 
 static void
-list_files(BifangVariantGuard *g)
+list_files(BifangKeptValues *g)
 {
 	const BifangTable *t = &g->to->table;
 	int64_t *ignored;
@@ -65,7 +68,7 @@ list_files(BifangVariantGuard *g)
 }
 
 BIFANG_NORETURN static void
-refuse(const BifangVariantGuard *g, int32 field)
+refuse(const BifangKeptValues *g, const char *why)
 {
 	ereport(
 		ERROR,
@@ -73,20 +76,18 @@ refuse(const BifangVariantGuard *g, int32 field)
 		 errmsg(g->checks_all ? "cannot write the rows of foreign table \"%s\" again"
 							  : "cannot update a row of foreign table \"%s\"",
 				get_rel_name(g->to->table.options.relid)),
-		 errdetail("A variant in its column \"%s\" has a value of a type that jsonb lacks, such "
-				   "as a date or a float, and would lose that type.",
-				   g->to->cols[field].name),
-		 errhint("To store the value as jsonb shows it, assign the column to itself in %s.",
+		 errdetail_internal("%s", why),
+		 errhint("To store the value as PostgreSQL shows it, assign the column to itself in %s.",
 				 g->checks_all ? "an UPDATE, and then call bifang.optimize() with rewrite => 'all'"
 							   : "SET")));
 }
 
 void
-bifang_variant_guard_check(BifangVariantGuard *g, BifangSource source, int64 row)
+bifang_kept_values_check(BifangKeptValues *g, BifangSource source, int64 row)
 {
 	const int64_t *file;
 	const BfIceDataFile *f;
-	int32 field;
+	int32 field = -1;
 
 	if (g == NULL || source.file == NULL)
 		return;
@@ -99,13 +100,21 @@ bifang_variant_guard_check(BifangVariantGuard *g, BifangSource source, int64 row
 	if (!g->may_read[*file])
 		bifang_check_file_access(g->to->table.options.relid, g->lake->table, f);
 	g->may_read[*file] = true;
-	BIFANG_CALL(bf_variant_tags_find, &g->tags, g->lake->table, f, (int32) *file, row, &field);
+	if (g->tags.columns.n_fields > 0)
+		BIFANG_CALL(bf_variant_tags_find, &g->tags, g->lake->table, f, (int32) *file, row, &field);
 	if (field >= 0)
-		refuse(g, field);
+		refuse(g, psprintf("A variant in its column \"%s\" has a value of a type that jsonb lacks, "
+						   "such as a date or a float, and would lose that type.",
+						   g->to->cols[field].name));
+	field = g->spelling != NULL ? bifang_spelling_find(g->spelling, g->lake->table, f, row) : -1;
+	if (field >= 0)
+		refuse(g, psprintf("Its column \"%s\" has another engine's string, which would get another "
+						   "spelling. A column of the type text keeps every string.",
+						   g->to->cols[field].name));
 }
 
 void
-bifang_variant_guard_check_all(BifangVariantGuard *g)
+bifang_kept_values_check_all(BifangKeptValues *g)
 {
 	if (g == NULL)
 		return;
@@ -117,6 +126,6 @@ bifang_variant_guard_check_all(BifangVariantGuard *g)
 		const BifangSource source = bifang_source_of_file(g->lake->table, f->path);
 
 		for (int64 row = 0; !f->logical && row < f->record_count; row++)
-			bifang_variant_guard_check(g, source, row);
+			bifang_kept_values_check(g, source, row);
 	}
 }
