@@ -439,7 +439,7 @@ CREATE FUNCTION bifang.guard_rows() RETURNS trigger
 COMMENT ON FUNCTION bifang.guard_rows() IS
 	'Trigger that refuses commits of other engines whose rows violate a key or a constraint.';
 REVOKE ALL ON FUNCTION bifang.guard_rows() FROM PUBLIC;
-CREATE TRIGGER guard_rows AFTER UPDATE ON bifang.iceberg_tables
+CREATE TRIGGER guard_rows AFTER INSERT OR UPDATE ON bifang.iceberg_tables
 	FOR EACH ROW EXECUTE FUNCTION bifang.guard_rows();
 ALTER TABLE bifang.iceberg_tables ENABLE ALWAYS TRIGGER guard_rows;
 

@@ -27,6 +27,7 @@
 #include "pg/catalog/tables/candidates.h"
 #include "pg/catalog/tables/creators.h"
 #include "pg/catalog/tables/walls.h"
+#include "pg/catalog/work/suspects.h"
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
 
@@ -314,6 +315,7 @@ bifang_ownership_give(const BifangLakeTable *row, Oid owner)
 {
 	const Oid role = OidIsValid(owner) ? owner : server_owner(row);
 	List *waiting = NIL;
+	Oid writer;
 
 	bifang_foreach_oid (relid, bifang_tables_naming(row))
 	{
@@ -323,7 +325,11 @@ bifang_ownership_give(const BifangLakeTable *row, Oid owner)
 			(o.managed || !o.read_only))
 			waiting = lappend_oid(waiting, relid);
 	}
-	record_writer_or_owner(row, bifang_likely_writer(row, waiting), owner);
+	writer = bifang_likely_writer(row, waiting);
+	record_writer_or_owner(row, writer, owner);
+	/* Its constraints were checked against another table's rows. */
+	if (OidIsValid(writer))
+		bifang_suspect_store(row->id, 0);
 }
 
 void

@@ -24,6 +24,7 @@
 #include "pg/catalog/tables/bound.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/catalog/work/feed_statements.h"
+#include "pg/catalog/work/suspects.h"
 #include "pg/convert/declared.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/server/host.h"
@@ -126,6 +127,9 @@ become_writer(const BifangOptions *o, const BifangLakeTable *row, BifangArrival 
 	if (how != BIFANG_ARRIVES_DUMPED)
 		check_key_padding(o, row);
 	bifang_writer_set(row, o->relid);
+	/* The former writer has not checked a second name's constraints. */
+	if (how == BIFANG_ARRIVES_ALTERED)
+		bifang_suspect_store(row->id, 0);
 }
 
 void

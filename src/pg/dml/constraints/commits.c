@@ -22,6 +22,7 @@
 #include "pg/dml/keys/engine_keys.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/server/attempt.h"
+#include "pg/server/dump_script.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 
@@ -148,6 +149,7 @@ find_rules(Check *c)
 	bifang_options_get(e->writer, &o);
 	if (!bifang_options_show_present(&o))
 		return false;
+	bifang_keys_adopt(&(BifangTable){o, *e->row, .ice = e->after});
 	c->has_key = bifang_key_find(e->row->id, SnapshotSelf, &c->key) &&
 				 bifang_key_resolve(&c->key, e->after->schema);
 	return c->has_key || bifang_has_rules(e->writer, e->after->schema, BIFANG_RULES_OF_NEW_ROWS);
@@ -188,6 +190,8 @@ bifang_check_commit(const BifangEngineCommit *e)
 	c.rows = bifang_file_rows(e->row->id, lake, NIL, RegisterSnapshot(GetLatestSnapshot()));
 	c.rows.files = files;
 	found = attempt(check_rows, &c);
+	if (e->before == NULL)
+		bifang_suspects_forget(e->row->id);
 	UnregisterSnapshot(c.rows.snap);
 	return found;
 }
@@ -274,6 +278,16 @@ refuse_commit(const BifangLakeTable *row, BifangViolation v)
 					   : errhint("Correct the rows, or drop the constraint.")));
 }
 
+/* Has an engine given a table this name, by creating or renaming it? A restore is no engine. */
+static bool
+takes_name(const TriggerData *data)
+{
+	if (TRIGGER_FIRED_BY_INSERT(data->tg_event))
+		return column_of(data, data->tg_trigtuple, "table_uuid")[0] == '\0' &&
+			   !bifang_dump_loads(RelationGetRelid(data->tg_relation));
+	return has_changed(data, "table_namespace") || has_changed(data, "table_name");
+}
+
 /* Engines say what they build on. A pointer that is set by hand may be the cure of a damaged table,
  * so its rows are left to the queries' check. */
 Datum
@@ -281,23 +295,25 @@ bifang_guard_rows(PG_FUNCTION_ARGS)
 {
 	const TriggerData *data = (TriggerData *) fcinfo->context;
 	BifangEngineCommit e = {.seen = PG_INT64_MAX};
-	const char *old_location;
 	BifangLakeTable row;
 	BifangViolation v;
-	bool is_renamed;
+	HeapTuple next;
+	bool is_new;
 
-	if (!CALLED_AS_TRIGGER(fcinfo) || !TRIGGER_FIRED_BY_UPDATE(data->tg_event) ||
+	if (!CALLED_AS_TRIGGER(fcinfo) || TRIGGER_FIRED_BY_DELETE(data->tg_event) ||
 		!TRIGGER_FIRED_FOR_ROW(data->tg_event) ||
 		RelationGetRelid(data->tg_relation) != bifang_rows_relid("iceberg_tables"))
-		ereport(ERROR,
-				(errcode(ERRCODE_E_R_I_E_TRIGGER_PROTOCOL_VIOLATED),
-				 errmsg("bifang.guard_rows() is for updated rows of bifang.iceberg_tables")));
-	is_renamed = has_changed(data, "table_namespace") || has_changed(data, "table_name");
-	if (is_guard_off || !(is_renamed || has_changed(data, "metadata_location")))
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_E_R_I_E_TRIGGER_PROTOCOL_VIOLATED),
+			 errmsg("bifang.guard_rows() is for new and updated rows of bifang.iceberg_tables")));
+	next = TRIGGER_FIRED_BY_UPDATE(data->tg_event) ? data->tg_newtuple : data->tg_trigtuple;
+	is_new = takes_name(data);
+	if (is_guard_off ||
+		!(is_new || (next != data->tg_trigtuple && has_changed(data, "metadata_location"))))
 		return PointerGetDatum(NULL);
 	CommandCounterIncrement();
-	if (!bifang_catalog_table_now(pg_strtoint64(column_of(data, data->tg_newtuple, "table_id")),
-								  &row))
+	if (!bifang_catalog_table_now(pg_strtoint64(column_of(data, next, "table_id")), &row))
 		return PointerGetDatum(NULL);
 	e.row = &row;
 	e.writer = bifang_lake_writer(&row);
@@ -305,12 +321,11 @@ bifang_guard_rows(PG_FUNCTION_ARGS)
 		return PointerGetDatum(NULL);
 	if (!lock_writer(e.writer, row.id))
 		refuse_commit(&row, (BifangViolation){"another transaction is altering the table", true});
-	old_location = column_of(data, data->tg_trigtuple, "metadata_location");
-	if (!is_renamed)
-		e.before = readable_table(&row, old_location);
-	if (is_renamed ||
-		strcmp(old_location, column_of(data, data->tg_newtuple, "previous_metadata_location")) == 0)
-		e.after = readable_table(&row, column_of(data, data->tg_newtuple, "metadata_location"));
+	if (!is_new)
+		e.before = readable_table(&row, column_of(data, data->tg_trigtuple, "metadata_location"));
+	if (is_new || strcmp(column_of(data, data->tg_trigtuple, "metadata_location"),
+						 column_of(data, next, "previous_metadata_location")) == 0)
+		e.after = readable_table(&row, column_of(data, next, "metadata_location"));
 	if (e.after == NULL)
 	{
 		bifang_suspect_store(row.id, 0);

@@ -21,6 +21,7 @@
 #include "pg/catalog/work/suspects.h"
 #include "pg/dml/constraints/file_checks.h"
 #include "pg/dml/keys/engine_keys.h"
+#include "pg/dml/keys/keys.h"
 #include "pg/scan/follow/follow.h"
 #include "pg/server/attempt.h"
 #include "pg/server/host.h"
@@ -165,10 +166,12 @@ table_at(const Check *c, const char *path)
 static bool
 find_rules(Check *c)
 {
-	const BfSchema *schema = table_at(c, c->row.metadata_location)->schema;
+	const BifangTable t = {c->options, c->row, .ice = table_at(c, c->row.metadata_location)};
 
-	c->has_key = c->options.primary_key != NULL && bifang_key_find(c->row.id, c->snap, &c->key);
-	return c->has_key || bifang_has_rules(c->options.relid, schema, BIFANG_RULES_OF_STORED_ROWS);
+	c->has_key = c->options.primary_key != NULL && (bifang_key_find(c->row.id, c->snap, &c->key) ||
+													bifang_keys_of_option(&t, &c->key));
+	return c->has_key ||
+		   bifang_has_rules(c->options.relid, t.ice->schema, BIFANG_RULES_OF_STORED_ROWS);
 }
 
 /* Returns true if the rows meet the rules, whatever running transactions commit. A repair of this

@@ -14,43 +14,64 @@
 #include "pg/catalog/work/suspects.h"
 #include "pg/convert/typemap.h"
 #include "pg/server/encoding.h"
+#include "pg/server/lists.h"
 #include "pg/server/pins.h"
+
+/* An engine may have renamed the columns. The identifier fields still tell them then. */
+bool
+bifang_keys_of_option(const BifangTable *t, BifangKey *out)
+{
+	const BfSchema *schema = t->ice->schema;
+	const List *names =
+		t->options.primary_key != NULL ? bifang_spelled_names(t->options.primary_key) : NIL;
+
+	if (names == NIL || list_length(names) > BF_ICE_IDENTIFIER_MAX)
+		return false;
+	*out = (BifangKey){t->row.id};
+	bifang_foreach (const char, name, names)
+	{
+		const int32 at = bf_fields_find(schema->fields, schema->n_fields, bifang_to_utf8(name));
+
+		if (at >= 0)
+			out->is.ids[out->is.n++] = schema->fields[at].id;
+	}
+	if (out->is.n < list_length(names))
+		out->is = bf_ice_identifier(t->ice->metadata);
+	return out->is.n > 0 && bifang_key_resolve(out, schema);
+}
 
 void
 bifang_keys_adopt(const BifangTable *t)
 {
-	BfIceIdentifier is;
-	BifangKey key;
+	BifangKey key, declared;
 
-	if (t->options.primary_key == NULL || bifang_key_find(t->row.id, SnapshotSelf, &key))
-		return;
-	is = bf_ice_identifier(t->ice->metadata);
-	if (bifang_key_text(&is, t->ice->schema) == NULL)
+	if (t->options.primary_key == NULL || bifang_key_find(t->row.id, SnapshotSelf, &declared) ||
+		!bifang_keys_of_option(t, &key))
 		return;
 	(void) bifang_lock_table(t->row.id, BIFANG_TABLE_DROP);
-	if (bifang_key_find(t->row.id, SnapshotSelf, &key))
+	if (bifang_key_find(t->row.id, SnapshotSelf, &declared))
 		return;
-	bifang_key_declare(t->row.id, &is);
-	key = (BifangKey){t->row.id, is};
+	bifang_key_declare(t->row.id, &key.is);
 	/* The worker then indexes the files, so that a check reads only new ones. */
-	if (bifang_key_resolve(&key, t->ice->schema) &&
-		bifang_catalog_ledgers(t->row.id, SnapshotSelf) == NIL)
+	if (bifang_catalog_ledgers(t->row.id, SnapshotSelf) == NIL)
 		bifang_key_state_set(&key, &(BfCoverage){0});
-	/* Iceberg does not promise that identifier fields are unique. */
+	/* Nobody has compared the rows' keys yet. */
 	if (t->ice->metadata->snapshots.n > 0)
 		bifang_suspect_store(t->row.id, 0);
 }
 
-/* A restore of the schema alone, followed by recover(), leaves the option primary_key without a
- * catalog row. */
+/* The option primary_key has no catalog row after recover(), and after another lake table has taken
+ * the name. */
 bool
 bifang_keys_of_table(const BifangTable *t, BifangKey *out)
 {
 	if (!bifang_key_find(t->row.id, SnapshotSelf, out))
 	{
-		bifang_keys_adopt(t);
-		if (t->options.primary_key == NULL || !bifang_key_find(t->row.id, SnapshotSelf, out))
+		if (t->options.primary_key == NULL)
 			return false;
+		bifang_keys_adopt(t);
+		if (!bifang_key_find(t->row.id, SnapshotSelf, out))
+			bifang_key_refuse_lost(t->row.ns, t->row.name);
 	}
 	if (!bifang_key_resolve(out, t->ice->schema))
 		bifang_key_refuse_lost(t->row.ns, t->row.name);
@@ -144,9 +165,7 @@ find_key(BifangTable *t, Snapshot snap, BifangKey *key)
 	if (!declared && t->options.primary_key == NULL)
 		return false;
 	bifang_table_open_named(t, snap);
-	if (!declared)
-		key->is = bf_ice_identifier(t->ice->metadata);
-	return declared || bifang_key_text(&key->is, t->ice->schema) != NULL;
+	return declared || bifang_keys_of_option(t, key);
 }
 
 List *

@@ -20,8 +20,9 @@
 extern List *bifang_key_attnums(Relation rel);
 /* Finds the key of a table that the caller has locked, for t's schema. False: it has none. */
 extern bool bifang_keys_of_table(const BifangTable *t, BifangKey *out);
-/* Declares the identifier fields as the key, if the foreign table has the option primary_key and
- * the lake table has no key here yet. That waits for the table's writers. */
+/* Finds and resolves the key that the option primary_key names. False: the table lacks it. */
+extern bool bifang_keys_of_option(const BifangTable *t, BifangKey *out);
+/* Declares that key, if the lake table has none here yet. That waits for the table's writers. */
 extern void bifang_keys_adopt(const BifangTable *t);
 /* Returns the column that is bound to the field. Raises if there is none. */
 extern AttrNumber bifang_keys_need_column(Relation rel, const BfField *field);

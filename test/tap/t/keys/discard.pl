@@ -38,7 +38,7 @@ sub resolves
 	my ($n) = said(on(qq{SELECT bifang.sync('%s', discard => '$discard')})) =~ /(\d+) rows? of lake table \S+ \w+ deleted to keep its primary key unique/;
 
 	local $Test::Builder::Level = $Test::Builder::Level + 1;
-	return is_deeply([ $n, ours(on(qq{$all; SELECT * FROM bifang.check('%s') WHERE severity = 'error' AND what NOT LIKE 'doubled: key (id)=(3)%'})), theirs(on($all)) ],
+	return is_deeply([ $n, ours(on(qq{$all; SELECT * FROM bifang.check('%s') WHERE severity = 'error'})), theirs(on($all)) ],
 		[ $n_deleted, $want, $want ], $what);
 }
 
@@ -65,7 +65,8 @@ new_table();
 theirs(flushed(q{SELECT bifang.set_primary_key('%s', NULL); INSERT INTO %s VALUES (3, 'again')}));
 ours(on(q{SELECT bifang.sync('%s')}));
 undeliverable(q{INSERT INTO %s VALUES (1, 'new')});
-resolves('all', 1, '1new 2b 3again 3c', 'duplicates that only another engine made stay');
+like(said(on(qq{SELECT bifang.sync('%s', discard => 'all'); $all})), qr/1[ ]row[ ]of.*duplicate[ ]key[ ][(]id[)]=[(]3[)]/sx, 'duplicates that only another engine made stay, and fail queries');
+is(ours(on(qq{DELETE FROM %s WHERE v = 'again'; $all})), '1new 2b 3c', '... until one of them is deleted');
 
 allow_mirrors($node);
 $node->restart;

@@ -122,8 +122,7 @@ is(sql(q{CREATE TABLE late (id int PRIMARY KEY, n int, s text) USING bifang WITH
 	'24000|-1', 'an upsert can give up its load after some buffers');
 
 create();
-is(sql(of('lake', upsert(201, 600) =~ s/SELECT\ g,\ 1/SELECT g \/ 2 + 200, g/rx . ' UPDATE SET n = excluded.n, s = excluded.s')) . loads()
-	. sql('SELECT count(*), sum(n) FROM lake WHERE id > 300; SELECT n FROM lake WHERE id = 450'), "1200|80399\n501", 'where whole rows are replaced, the last row of a key wins');
+like(sql(of('lake', upsert(201, 600) =~ s/SELECT\ g,\ 1/SELECT g \/ 2 + 200, g/rx . ' UPDATE SET n = excluded.n, s = excluded.s')), qr/^21000/x, 'a key twice is an error also where whole rows are replaced');
 
 is(sql(q{SELECT count(*) FROM bifang.row_lock; SELECT pg_relation_size('bifang.row_lock') AS before \\gset
 	INSERT INTO lake SELECT 1, 1 FROM generate_series(1, 5000) ON CONFLICT (id) DO UPDATE SET n = 1 WHERE false;
@@ -208,7 +207,7 @@ for my $rows ([ 1, 9 ], [ 10001, 19000 ])
 sql(hand_over('wide', 'narrow'));
 my $set = 'ON CONFLICT (id) DO UPDATE SET n = excluded.n';
 is(sql("BEGIN; INSERT INTO narrow VALUES (-3, 0); WITH x AS (DELETE FROM narrow WHERE id = -1) INSERT INTO narrow VALUES (-3, 1) $set; COMMIT"), q{}, 'an earlier row of the transaction is replaced');
-is(sql("WITH x AS (INSERT INTO narrow VALUES (-4, 0)) INSERT INTO narrow VALUES (-5, 1), (-5, 2) $set; SELECT n FROM wide WHERE id = -5"), 2, 'and so is one of the same part of WITH');
+like(sql("WITH x AS (INSERT INTO narrow VALUES (-4, 0)) INSERT INTO narrow VALUES (-5, 1), (-5, 2) $set"), qr/^21000/x, 'but not one of the same part of WITH');
 
 # A restore leaves a table without its index, which the first write builds.
 my $without_index = 'DELETE FROM bifang.key_index; DELETE FROM bifang.key_entry;';

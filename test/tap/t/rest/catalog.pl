@@ -141,7 +141,7 @@ sql('INSERT INTO damaged SELECT g, md5(g::text) FROM generate_series(1, 5000) g'
 sql(q{SELECT bifang.settle('damaged')});
 my ($segment) = grep { !$segments{$_} && -s > 30_000 } segments();
 my $whole = overwrite($segment, 'x' x 8);
-like(loaded('damaged', 'i'), qr/^503.*left[ ]out[ ]committed[ ]rows/x, 'a load fails if its flush cannot read a ledger');
+like(loaded('damaged', 'i'), qr/^503.*is[ ]damaged[ ]and[ ]cannot[ ]be[ ]flushed/x, 'a load fails if its flush cannot read a ledger');
 overwrite($segment, $whole);
 like(loaded('damaged', 'i'), qr/^1[ ]2[ ].*[ ]5000$/x, 'and succeeds when it can');
 

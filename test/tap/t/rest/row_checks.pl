@@ -85,11 +85,11 @@ sub by_sql
 	my $pointer = q{SELECT metadata_location FROM bifang.iceberg_tables WHERE table_name = 'small'};
 	my $old = sql($pointer);
 
-	sql(q{ALTER TABLE small DROP CONSTRAINT small; DELETE FROM bifang.primary_key WHERE table_id = (SELECT table_id FROM bifang.iceberg_tables WHERE table_name = 'small')});
+	sql('ALTER TABLE small DROP CONSTRAINT small, OPTIONS (DROP primary_key)');
 	only('small', $rows) eq '200' or die "the rows $rows were refused\n";
 	my $new = sql($pointer);
 	sql(qq{UPDATE bifang.iceberg_tables SET metadata_location = '$old' WHERE table_name = 'small'; DELETE FROM bifang.suspect_commit;
-		INSERT INTO bifang.primary_key SELECT table_id, '{1}' FROM bifang.iceberg_tables WHERE table_name = 'small'; ALTER TABLE small ADD CONSTRAINT small CHECK (v < 10)});
+		ALTER TABLE small ADD CONSTRAINT small CHECK (v < 10), OPTIONS (ADD primary_key 'id')});
 	return failure(qq{UPDATE bifang.iceberg_tables SET metadata_location = '$new', previous_metadata_location = ${\ ($previous // 'metadata_location') } WHERE table_name = 'small'});
 }
 
@@ -110,6 +110,49 @@ sql('SET constraint_exclusion = on; UPDATE small SET v = 9 WHERE v >= 10');
 like(failure('TABLE small'), qr/duplicate\ key\ [(]id[)]=[(]1[)]/x, 'UPDATE repairs rows, which leaves the key');
 like(failure("BEGIN; DELETE FROM small WHERE v = 2; TABLE small; ROLLBACK; TABLE small"), qr/\A[^\n]*duplicate\ key[^\n]*\nHINT[^\n]*\z/x, 'a repair that is rolled back is none');
 is(sql('DELETE FROM small WHERE v = 2; SELECT sum(v) FROM small; SELECT count(*) FROM bifang.suspect_commit'), "19\n0", 'after the repair, one query ends the checks');
+
+# Another lake table takes the name for which a foreign table waits.
+my $names = 0;
+
+sub successor
+{
+	my ($columns, $options, $rows, $arrival) = @_;
+	my $name = 'waiting' . ++$names;
+
+	sql(qq{CREATE FOREIGN TABLE next$names (id int, v int) SERVER lake; INSERT INTO next$names VALUES $rows; SELECT bifang.flush('next$names'); DROP FOREIGN TABLE next$names;
+		CREATE FOREIGN TABLE $name ($columns) SERVER lake $options; DELETE FROM bifang.iceberg_tables WHERE table_name = '$name'});
+	return failure(($arrival =~ s/OLD/next$names/gxr =~ s/NEW/$name/gxr) . "; SET constraint_exclusion = on; SELECT count(*) FROM $name WHERE v < 0");
+}
+
+my %arrivals = (
+	"an engine's CREATE TABLE" => [ 'is refused: ', q{WITH d AS (DELETE FROM bifang.iceberg_tables WHERE table_name = 'OLD' RETURNING *)
+		INSERT INTO bifang.iceberg_tables SELECT catalog_name, table_namespace, 'NEW', metadata_location FROM d} ],
+	"an engine's rename" => [ 'is refused: ', q{UPDATE bifang.iceberg_tables SET table_name = 'NEW' WHERE table_name = 'OLD'} ],
+	'bifang.rename_table' => [ 'ERROR:  ', q{SELECT bifang.rename_table('lake', 'public', 'OLD', 'public', 'NEW')} ]);
+for my $what (sort keys %arrivals)
+{
+	my ($how, $arrival) = @{ $arrivals{$what} };
+	my @keyed = ('id int, v int', q{OPTIONS (primary_key 'id')});
+
+	like(successor('id int, v int CHECK (v > 0)', q{}, '(1, -1)', $arrival), qr/\Q${how}\Ea\ row.*check\ constraint/x, "$what gets no row past a check");
+	like(successor(@keyed, '(1, 1), (1, 2)', $arrival), qr/\Q${how}\Eduplicate\ key/x, 'nor past the key');
+	is(successor(@keyed, '(1, 1), (2, 2)', $arrival), q{}, 'valid rows are read');
+	like(failure("INSERT INTO waiting$names VALUES (2, 3)"), qr/duplicate\ key/x, 'and the key holds for them');
+}
+like(failure(q{CREATE FOREIGN TABLE lax (v int) SERVER lake; CREATE FOREIGN TABLE heir (v int CHECK (v > 0)) SERVER lake OPTIONS ("table" 'lax'); INSERT INTO lax VALUES (-1);
+	SELECT bifang.flush('lax'); DROP FOREIGN TABLE lax; ALTER FOREIGN TABLE heir OPTIONS (SET read_only 'false'); TABLE heir}), qr/heir_v_check/x, 'a second name that becomes the writer has its rows checked');
+
+# Strings of a table that an engine has defined.
+sql(q{CREATE FOREIGN TABLE texts (id int, n text, j text, c text, a text[]) SERVER lake;
+	INSERT INTO texts SELECT g, g, '{"a": 1}', 'ab ', '{1,2}' FROM generate_series(1, 5000) g;
+	INSERT INTO texts VALUES (-1, '1e3', NULL, NULL, NULL), (-2, NULL, '{"a":1}', NULL, NULL), (-3, NULL, NULL, 'a', NULL), (-4, NULL, NULL, NULL, '{1,1e3}');
+	SELECT bifang.flush('texts'); DROP FOREIGN TABLE texts; UPDATE bifang.iceberg_tables SET creator = 'postgres' WHERE table_name = 'texts';
+	CREATE FOREIGN TABLE typed (id int, n numeric, j jsonb, c char(3), a numeric[]) SERVER lake OPTIONS ("table" 'texts');
+	CREATE FOREIGN TABLE stored (id int, n text) SERVER lake OPTIONS ("table" 'texts')});
+like(failure("UPDATE typed SET id = id WHERE id IN (7, 4000, -$_)"), qr/column\ "${\ (qw(n j c a))[$_ - 1] }"\ has\ another\ engine's\ string/x, "UPDATE does not respell string $_") for 1 .. 4;
+like(failure('ALTER TABLE typed ALTER id TYPE text'), qr/another\ spelling/x, 'nor does a rewrite');
+is(sql('UPDATE typed SET id = id + 1 WHERE id > 0; SELECT sum(id) FROM typed WHERE id > 0; SELECT n FROM stored WHERE id = -1'), "12507500\n1e3", 'other rows can be updated');
+is(sql('UPDATE typed SET n = n WHERE id = -1; SELECT n FROM stored WHERE id = -1'), 1000, 'and so can a column that is assigned');
 
 only('costly', '(1), (2), (3)');
 engine('costly', 'INSERT INTO files VALUES (4)');
