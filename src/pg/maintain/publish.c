@@ -36,25 +36,22 @@ typedef struct Writing
 
 /* ---- data files ---- */
 
-/* The guard (change/guard.c) was passed by. To fail would keep every later commit from coming
- * about. */
+/* The guard (change/guard.c) was passed by. */
 static void
-warn_of_missing(const Writing *w)
+refuse_missing(const Writing *w)
 {
 	int n = -w->out->n_files;
 
 	bifang_foreach (BifangTouched, touched, w->touched)
 		n += touched->source.file != NULL;
 	if (n > 0)
-		ereport(
-			WARNING,
-			(errcode(ERRCODE_DATA_CORRUPTED),
-			 errmsg("%d data files with deleted rows are not in lake table %s.%s any more", n,
-					w->t->row.ns, w->t->row.name),
-			 errdetail("If another engine has rewritten them, those rows are back."),
-			 bifang_options_outside(&w->t->options)
-				 ? 0
-				 : errhint("Trigger guard_deletes of bifang.iceberg_tables has to be enabled.")));
+		ereport(ERROR,
+				(errcode(ERRCODE_DATA_CORRUPTED),
+				 errmsg("%d data files with deleted rows are not in lake table %s.%s any more", n,
+						w->t->row.ns, w->t->row.name),
+				 errdetail("If another engine has rewritten them, those rows are back."),
+				 errhint("Undo that engine's commit, or give the deletes up with bifang.repair(). "
+						 "Keep the triggers of bifang.iceberg_tables enabled.")));
 }
 
 static void
@@ -65,7 +62,7 @@ write_of_files(const Writing *w)
 
 	bifang_delete_files_write(&(BifangDeleteFiles){w->arena, w->t}, lake->plan, w->touched, w->snap,
 							  w->out);
-	warn_of_missing(w);
+	refuse_missing(w);
 }
 
 /* ---- ledgers ---- */

@@ -237,6 +237,17 @@ remove_unencrypted(const BifangTable *t, BfArena *a, const BfIceLocalCopy *local
 	return true;
 }
 
+/* Returns NULL if the merged state fits what has been written here. */
+static const char *
+why_rows_conflict(const BifangLakeTable *row, const BfIceTable *before, const BfIceLocalCopy *local,
+				  const BfIceMerge *how)
+{
+	if (!bf_ice_serve_keeps_rows_valid(before->metadata, local->table.metadata) &&
+		(how->n_withdrawn > 0 || bifang_has_unpublished(row)))
+		return "unflushed rows may not fit the new type of a column, or a new required column";
+	return bifang_rollback_revives(row->id, how->returned);
+}
+
 void
 bifang_outside_merge(const BifangLakeTable *row, BfArena *a, BfIceLocalCopy *local,
 					 const BfIceOutside *outside, BfIceMerge *how)
@@ -259,7 +270,7 @@ bifang_outside_merge(const BifangLakeTable *row, BfArena *a, BfIceLocalCopy *loc
 	if (status == BF_ERR_CONFLICT)
 		refuse_merge(row, &before, bifang_shown(err.text));
 	BIFANG_CHECK(status, &err);
-	why = how->mode != BF_ICE_MERGE_FORCE ? bifang_rollback_revives(row->id, how->returned) : NULL;
+	why = how->mode != BF_ICE_MERGE_FORCE ? why_rows_conflict(row, &before, local, how) : NULL;
 	if (why != NULL)
 		refuse_merge(row, &before, why);
 	if (how->n_withdrawn > 0)
@@ -299,13 +310,6 @@ bifang_outside_store(const BifangTable *t, BfArena *a, const BfIceLocalCopy *loc
 	Storing s = {.t = t};
 
 	Assert(bifang_table_is_locked(t->row.id, BIFANG_TABLE_MAINTAIN));
-	if (!bf_ice_serve_keeps_rows_valid(t->ice->metadata, local->table.metadata) &&
-		bifang_has_unpublished(&t->row))
-		ereport(
-			WARNING,
-			(errmsg("lake table %s.%s has unflushed rows that its catalog's new schema may not fit",
-					t->row.ns, t->row.name),
-			 errdetail("They have NULL in each column that has got an incompatible type.")));
 	bifang_suspect_store(t->row.id,
 						 bifang_first_unchecked(t->ice->metadata, local->table.metadata));
 	BIFANG_CALL(bf_ice_local_save, a, local, &s.path);

@@ -16,6 +16,7 @@
 #include "pg/dml/keys/keys.h"
 #include "pg/maintain/amend.h"
 #include "pg/maintain/gc/places.h"
+#include "pg/outside/outside.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/scan/read/taken.h"
 #include "pg/server/encoding.h"
@@ -24,6 +25,7 @@
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/storage/listing.h"
+#include "pg/table/commit/commit.h"
 #include "pg/table/ledger/locks.h"
 #include "pg/table/write/choices.h"
 
@@ -291,14 +293,32 @@ write_repair(void *arg, BfArena *a, const BifangTable *t)
 	return BIFANG_RESULT(const char *, bf_ice_commit_take_back, a, &r->plan, &deletes);
 }
 
+/* Ends the pending deletes of the files among `touched`. Returns false if there are none. */
+static bool
+end_deletes(const BifangTable *t, const List *touched, Snapshot snap)
+{
+	const BfIceMetadata *m = t->ice->metadata;
+	List *ended = NIL;
+	bool has_any = false;
+
+	bifang_foreach (const BifangTouched, of, touched)
+		bifang_foreach (BifangChange, c, of->source.file != NULL ? of->changes : NIL)
+		{
+			has_any = true;
+			if (c->origin == NULL && !c->copied)
+				ended = lappend(ended, c);
+		}
+	if (ended != NIL)
+		bifang_changes_publish(ended, m->last_sequence_number, m->snapshots.current_id, snap);
+	return has_any;
+}
+
 /* Pending deletes of rows whose file has left the table have nothing more to do. */
 static void
 end_pending_deletes(Repair *r, const BifangTable *t)
 {
-	const BfIceMetadata *m = t->ice->metadata;
 	Snapshot snap = RegisterSnapshot(bifang_work_snapshot());
 	const List *touched = bifang_touched(bifang_changes_pending(t->row.id, snap, false));
-	List *ended = NIL;
 
 	for (const BfIceTrackedList *l = r->plan.history.all; l != NULL; l = l->next)
 	{
@@ -308,15 +328,41 @@ end_pending_deletes(Repair *r, const BifangTable *t)
 		if (staying != NULL && l->file->is_wanted && l->file->copy == NULL)
 			staying->changes = NIL;
 	}
-	bifang_foreach (const BifangTouched, of, touched)
-		bifang_foreach (BifangChange, c, of->source.file != NULL ? of->changes : NIL)
-		{
-			r->plan.is_in_doubt |= r->plan.oldest >= 0;
-			if (c->origin == NULL && !c->copied)
-				ended = lappend(ended, c);
-		}
-	if (ended != NIL)
-		bifang_changes_publish(ended, m->last_sequence_number, m->snapshots.current_id, snap);
+	r->plan.is_in_doubt |= end_deletes(t, touched, snap) && r->plan.oldest >= 0;
+	UnregisterSnapshot(snap);
+}
+
+/* The same for files that an engine has removed behind the guard's back. They stop every flush.
+ * The deletes of an outside catalog's table follow their rows first. */
+static void
+give_up_deletes(Repair *r, Oid relid)
+{
+	const BfIcePlan *plan;
+	const List *touched;
+	Snapshot snap;
+	BifangTable t;
+
+	bifang_commit_open(relid, &t);
+	if (bifang_changes_pending(t.row.id, NULL, false) == NIL)
+		return;
+	bifang_turn_exclude_writers(t.row.id);
+	bifang_outside_follow_table(relid);
+	snap = RegisterSnapshot(bifang_work_snapshot());
+	bifang_table_open(relid, snap, CurrentMemoryContext, &t);
+	plan = bifang_lake_open(CurrentMemoryContext, t.ice->location.store, t.row.metadata_location)
+			   ->plan;
+	touched = bifang_touched(bifang_changes_pending(t.row.id, snap, false));
+	for (int32 i = 0; i < plan->n_files; i++)
+	{
+		BifangTouched *staying =
+			bifang_touched_find(touched, bifang_source_of_file(t.ice, plan->files[i].path));
+
+		if (staying != NULL)
+			staying->changes = NIL;
+	}
+	if (end_deletes(&t, touched, snap))
+		r->result.sentences = lappend(r->result.sentences,
+									  "the deletes of files that have left the table are given up");
 	UnregisterSnapshot(snap);
 }
 
@@ -394,7 +440,8 @@ bifang_repair_lost_files(Oid relid)
 {
 	Repair r = {.caller = CurrentMemoryContext};
 
-	(void) bifang_amend(relid, &(BifangAmendment){write_repair, finish_repair, &r});
+	if (!bifang_amend(relid, &(BifangAmendment){write_repair, finish_repair, &r}))
+		give_up_deletes(&r, relid);
 	CommandCounterIncrement();
 	return r.result;
 }

@@ -58,7 +58,9 @@ sql(q{COMMIT PREPARED 'delete'});
 like(join('', finish_script($engine)), qr/\{2,3,4\}/, 'a rewrite waits for a delete, which follows its row');
 like((outcome($node, 'DELETE FROM bifang.iceberg_tables'))[2], qr/has deletes that are not in the lake yet/, 'their DROP TABLE is refused');
 like(join('', outcome($node, 'BEGIN; ALTER TABLE bifang.iceberg_tables DISABLE TRIGGER USER;' . point('t', $rewritten) . q{; SELECT bifang.check('t'); SELECT bifang.commit('t'); ROLLBACK})),
-	qr/has pending deletes but is not in the table.*WARNING:  1 data files with deleted rows/s, 'one that gets past the trigger is told of');
+	qr/has pending deletes but is not in the table.*ERROR:  1 data files with deleted rows/s, 'one that gets past the trigger stops the commits');
+like(join('', outcome($node, 'BEGIN; ALTER TABLE bifang.iceberg_tables DISABLE TRIGGER USER;' . point('t', $rewritten) . q{; SELECT bifang.repair('t'); SELECT FROM bifang.commit('t'); SELECT 'done'; ROLLBACK})),
+	qr/are[ ]given[ ]up.*done/sx, 'until a repair gives the deletes up');
 
 my $left = 'SELECT array_agg(i ORDER BY i) FROM t';
 sql(q{INSERT INTO t SELECT 0, generate_series(5, 9); DELETE FROM t WHERE i = 5; SELECT bifang.commit('t')});

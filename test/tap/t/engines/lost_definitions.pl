@@ -102,7 +102,11 @@ for my $catalog (qw(cat own))
 		new_table($partitioning);
 		fill();
 		they_define(type => 'int');
-		like(said(on(q{SELECT bifang.sync('%s')})), qr/WARNING: .* has[ ]unflushed[ ]rows/x, 'a new type from an outside catalog gets a warning') if $server eq 'cat';
+		if ($server eq 'cat')
+		{
+			like(said(on($_)), qr/conflicts.*unflushed[ ]rows[ ]may[ ]not[ ]fit/x, "a new type from an outside catalog fails $_") for 'SELECT id FROM %s', q{SELECT bifang.sync('%s')};
+			ours(on(q{SELECT bifang.sync('%s', discard => 'conflicts')}));
+		}
 		import_again();
 		ours(on(q{INSERT INTO %s VALUES (5, 5)}));
 		is(rows(), '1- 2- 3-*5000 4- 55', "$server$partitioning: rows of the log have NULL in a column that was replaced by one of another type");
@@ -121,7 +125,8 @@ for my $case ([ 'spec is removed', '1a', cleans => 1 ], [ 'column has another ty
 	said(on(q{INSERT INTO %s VALUES (1, 'a'); SELECT bifang.flush('%s')}));
 	$peer->faults;
 	they_define(%new);
-	like(said(on(q{SELECT bifang.sync('%s')})), qr/^[^\n]*withdrawn\nDETAIL[^\n]*$/, "an undelivered snapshot whose $what is withdrawn");
+	like(said(on(q{SELECT bifang.sync('%s')})), qr/conflicts.*may[ ]not[ ]fit/x, 'the values of an undelivered snapshot are not given up unasked') if $new{type};
+	like(said(on($new{type} ? q{SELECT bifang.sync('%s', discard => 'conflicts')} : q{SELECT bifang.sync('%s')})), qr/^[^\n]*withdrawn\nDETAIL[^\n]*$/, "an undelivered snapshot whose $what is withdrawn");
 	import_again() if $new{type};
 	flushes_to($want);
 }
