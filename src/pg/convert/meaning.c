@@ -11,7 +11,7 @@
 #include "base/civil.h"
 
 #define INT128_BYTES 16
-#define NS_PER_US 1000
+#define NANOS_PER_MICRO 1000
 
 bool
 bifang_meaning_applies(const BfField *f, Oid typid)
@@ -52,8 +52,8 @@ server_count(BfMeaning m, int64 n)
 	if (m.kind == BF_MEANS_MONTHS || m.kind == BF_MEANS_DAYS)
 		return count - BIFANG_UNIX_DAYS;
 	if (m.kind == BF_MEANS_DURATION)
-		return count / NS_PER_US;
-	return count / NS_PER_US - (count % NS_PER_US < 0) - BIFANG_UNIX_USECS;
+		return count / NANOS_PER_MICRO;
+	return count / NANOS_PER_MICRO - (count % NANOS_PER_MICRO < 0) - BIFANG_UNIX_USECS;
 }
 
 Datum
@@ -71,7 +71,7 @@ bifang_meant_value(BifangOut *o, const BfField *f, const BfValue *v)
 						errhint("Declare it as bigint to read the numbers of the periods, or write "
 								"the file with pandas' to_timestamp().")));
 	n = kind != BF_MEANS_UTC_TIME		  ? server_count(f->meaning, v->v.i64)
-		: f->type.kind == BF_KIND_TIME_NS ? bf_floor_div(v->v.i64, NS_PER_US)
+		: f->type.kind == BF_KIND_TIME_NS ? bf_floor_div(v->v.i64, NANOS_PER_MICRO)
 										  : v->v.i64;
 	if (kind == BF_MEANS_UTC_TIME && n >= 0 && n <= USECS_PER_DAY)
 		return TimeTzADTPGetDatum(BIFANG_NEW(TimeTzADT, (TimeADT) n, 0));
