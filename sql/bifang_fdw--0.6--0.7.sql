@@ -456,6 +456,14 @@ COMMENT ON FUNCTION bifang.check_dump() IS 'The filter that fails a dump which l
 GRANT EXECUTE ON FUNCTION bifang.check_dump() TO PUBLIC;
 SELECT pg_catalog.pg_extension_config_dump('bifang.release', 'WHERE bifang.check_dump()');
 
+-- Mirrors -----------------------------------------------------------------------------------------
+
+ALTER TABLE bifang.mirror ADD faults text[], ADD stale_views oid[], ADD incomplete boolean, ADD changed_lsn pg_lsn;
+UPDATE bifang.mirror SET changed_lsn = applied_lsn;
+ALTER TABLE bifang.schema_mirror_table ADD faults text[], ADD stale_views oid[], ADD incomplete boolean, ADD stopped boolean, ADD ahead oid[];
+COMMENT ON FUNCTION bifang.acknowledge(regclass) IS
+	'Accepts how a mirror or a fed table differs from its source now. The alerts differs and stale end, and queries of the mirror pass. Returns the number of causes.';
+
 -- The end -----------------------------------------------------------------------------------------
 
 -- This comes last, because it needs every table of the new version.

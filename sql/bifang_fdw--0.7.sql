@@ -774,7 +774,11 @@ CREATE TABLE bifang.mirror (
 	checked_sequence bigint,
 	differences bigint,
 	probation integer,
-	missing_columns text[]
+	missing_columns text[],
+	faults text[],
+	stale_views oid[],
+	incomplete boolean,
+	changed_lsn pg_lsn
 ) USING heap;
 COMMENT ON TABLE bifang.mirror IS
 	'The lake tables that mirror heap tables, and how far each has applied the WAL.';
@@ -863,7 +867,12 @@ CREATE TABLE bifang.schema_mirror_table (
 	checked_sequence bigint,
 	differences bigint,
 	probation integer,
-	missing_columns text[]
+	missing_columns text[],
+	faults text[],
+	stale_views oid[],
+	incomplete boolean,
+	stopped boolean,
+	ahead oid[]
 ) USING heap;
 CREATE INDEX schema_mirror_table_target_idx ON bifang.schema_mirror_table (target);
 COMMENT ON TABLE bifang.schema_mirror_table IS 'The tables of mirrored schemas, and the state of each one''s mirror.';
@@ -1457,7 +1466,7 @@ COMMENT ON FUNCTION bifang.seek_feed(regclass, bigint, timestamptz, integer) IS
 CREATE FUNCTION bifang.acknowledge("table" regclass) RETURNS integer
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_acknowledge';
 COMMENT ON FUNCTION bifang.acknowledge(regclass) IS
-	'Accepts the present causes of the alerts differs and stale of a mirror or a fed table, so that bifang.lag shows only new ones. Returns their number.';
+	'Accepts how a mirror or a fed table differs from its source now. The alerts differs and stale end, and queries of the mirror pass. Returns the number of causes.';
 
 CREATE FUNCTION bifang.create_feed(topic regclass, statement text) RETURNS void
 	LANGUAGE C VOLATILE STRICT AS 'MODULE_PATHNAME', 'bifang_create_feed';

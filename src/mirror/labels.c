@@ -62,22 +62,6 @@ bf_labels_are_of(const char *comment, const BfSourceColumn *c)
 }
 
 bool
-bf_labels_are_missing(const char *comment, const BfSourceColumn *c)
-{
-	for (const char *at = strchr(comment, '\n'); at != NULL && (at = strchr(at, '=')) != NULL;)
-	{
-		const uint32_t hash = oid_at(++at);
-		bool is_there = false;
-
-		for (int32_t i = 0; i < c->own_type.labels.n; i++)
-			is_there |= bf_label_hash(c->own_type.labels.all[i]) == hash;
-		if (!is_there)
-			return true;
-	}
-	return false;
-}
-
-bool
 bf_labels_keep_a_name(const char *comment, const BfSourceColumn *c)
 {
 	for (int32_t i = 0; i < c->type_parts.n; i++)

@@ -21,8 +21,6 @@
  * label, so an enum that lacks a listed label is a different type with the same OID.
  */
 extern bool bf_labels_are_of(const char *comment, const BfSourceColumn *c);
-/* True if a label name that the local enum's COMMENT lists is missing from the column's enum. */
-extern bool bf_labels_are_missing(const char *comment, const BfSourceColumn *c);
 /*
  * True if some label in the local enum's COMMENT has the same OID and name in the column's enum.
  * That is rare for an unrelated enum that happens to have the same OIDs.

@@ -268,7 +268,7 @@ bool
 bf_shape_follows(const BfSourceShape *old, const BfSourceShape *now, BfSourceIds pending)
 {
 	return old->json != NULL && now->problem == NULL && old->relid == now->relid &&
-		   leaves_follow(old, now, pending) && columns_follow(old, now);
+		   old->names == now->names && leaves_follow(old, now, pending) && columns_follow(old, now);
 }
 
 /* Empty if the shape has no such table. */

@@ -135,6 +135,8 @@ typedef struct BfSourceShape
 	void *json;
 	uint32_t relid;
 	uint32_t cluster; /* a number derived from the source's system identifier; 0: unknown */
+	/* a hash of the names that its columns of types such as regclass can show; 0: it has none */
+	uint32_t names;
 	const char *schema;
 	const char *name;
 	int32_t natts;		 /* number of attributes, including dropped columns */

@@ -311,6 +311,7 @@ bf_shape_read(BfArena *a, const char *json, BfSourceShape *out, BfError *err)
 						   .via_root = number_at(r, o, "via_root") != 0,
 						   .has_heirs = number_at(r, o, "has_heirs") != 0,
 						   .problem = text_of(member(r, o, "problem"))};
+	out->names = (uint32_t) number_at(r, o, "names");
 	out->hides_truncate = out->via_root || number_at(r, o, "hides_truncate") != 0;
 	out->columns = array_at(r, o, "columns", read_column, sizeof *out->columns, &out->n_columns);
 	out->leaves = array_at(r, o, "leaves", read_leaf, sizeof *out->leaves, &out->n_leaves);

@@ -353,7 +353,7 @@
 	  "Whether a mirror keeps the rows of a partition that its source drops or detaches.")         \
 	X(read_only, "read_only", BOOL, ON_TABLE, \
 	  VALUE("false"), ANYONE, LAKES, \
-	  "Refuses INSERT, UPDATE, DELETE and TRUNCATE. bifang.mirror_schema() sets it.")              \
+	  "Refuses INSERT, UPDATE, DELETE and TRUNCATE. Every mirror has it.")                         \
 	X(replica_identity, "replica_identity", REPLICA_IDENTITY, ON_SERVER, \
 	  VALUE("key"), ANYONE, DATABASES, \
 	  "With key, source tables that have a key keep their replica identity. With full, all "       \

@@ -5,7 +5,7 @@ use warnings;
 use Exporter 'import';
 use PostgreSQL::Test::Cluster;
 
-our @EXPORT_OK = qw(allow_mirrors difference_query new_source source_of contents_query await_following cut_connections);
+our @EXPORT_OK = qw(allow_mirrors difference_query new_source source_of contents_query await_following cut_connections accept_all behind_its_back);
 
 # Minor releases without output_plugin_libraries allow every plugin. The caller restarts or starts the server.
 sub allow_mirrors
@@ -79,6 +79,18 @@ sub await_following
 	my $others = qq{FROM bifang.mirrors WHERE state NOT IN ('dropped', 'left out') AND (state <> 'following' OR applied_lsn < '$lsn')};
 
 	return $lake->poll_query_until('postgres', "SELECT count(*) = 0 $others") ? q{} : $lake->safe_psql('postgres', "SELECT source_name, state, error $others");
+}
+
+# A statement that acknowledges every mirror, so that a test can look at the rows of those that refuse queries.
+sub accept_all { return 'SELECT FROM (SELECT ftrelid FROM pg_foreign_table JOIN bifang.mirrors ON ftrelid = foreign_table OFFSET 0) m, bifang.acknowledge(ftrelid);'; }
+
+# Wraps statements so that they can write to a mirror, which then differs from its source.
+sub behind_its_back
+{
+	my ($table, $statements) = @_;
+	my $swap = qq{UPDATE pg_foreign_table SET ftoptions = array_replace(ftoptions, 'read_only=%s', 'read_only=%s') WHERE ftrelid = '$table'::regclass};
+
+	return join q{;}, 'BEGIN', sprintf($swap, qw(true false)), $statements, sprintf($swap, qw(false true)), 'COMMIT';
 }
 
 # Ends the processes that read the source for its mirrors.

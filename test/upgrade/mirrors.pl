@@ -5,7 +5,7 @@ use warnings;
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
-use Mirrors qw(allow_mirrors);
+use Mirrors qw(allow_mirrors accept_all);
 use Release qw(needs_versions old_node switch_to);
 
 needs_versions('0.3', '0.4');
@@ -92,7 +92,8 @@ take_dump('remote', 'schema');
 
 sub update { my ($database) = @_; return (outcome($node, $update, connstr => $node->connstr($database)))[2]; }
 sub retyped { my ($said) = @_; return join q{ }, sort $said =~ /mirror\ (\S+)\ gets\ the\ column\ types/gx; }
-my $kept = q{SELECT max(l), sum(took), (TABLE urgent) FROM copy.parts};
+# The view compares a column that was text, so it must be accepted.
+my $kept = accept_all() . q{SELECT max(l), sum(took), (TABLE urgent) FROM copy.parts};
 
 switch_to($node, 'today');
 is(retyped(update('remote')), 'copy.o copy.o2 copy.parts', 'the update names the mirrors whose types change');

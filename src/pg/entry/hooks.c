@@ -26,6 +26,7 @@
 #include "pg/ddl/events.h"
 #include "pg/ddl/tables/dumped_readers.h"
 #include "pg/ddl/tables/probe.h"
+#include "pg/ddl/tables/published.h"
 #include "pg/ddl/utility/utility.h"
 #include "pg/dml/constraints/unchecked.h"
 #include "pg/dml/hooks.h"
@@ -270,6 +271,7 @@ static void
 start_executor(QueryDesc *query, int eflags)
 {
 	Instrumentation *early = NULL;
+	const PlannedStmt *planned = query->plannedstmt;
 	MemoryContext plan_cxt;
 
 	follow_restore(query->plannedstmt);
@@ -283,6 +285,9 @@ start_executor(QueryDesc *query, int eflags)
 		bifang_run_usage(query) = early;
 	bifang_check_past(query);
 	bifang_check_unchecked(query);
+	/* The leader has checked the part of its plan that it gives to a parallel worker. */
+	if ((eflags & EXEC_FLAG_EXPLAIN_ONLY) == 0 && query->dest->mydest != DestTupleQueue)
+		bifang_mirrors_check_statement(planned, query->snapshot);
 }
 
 static void
@@ -361,6 +366,7 @@ run_utility(PlannedStmt *planned, const char *text, bool is_read_only,
 		!OidIsValid(get_foreign_data_wrapper_oid("bifang_fdw", true)) ||
 		!translate(&u, copyObjectImpl(planned->utilityStmt)))
 		u.next(planned, text, is_read_only, context, params, env, dest, completion);
+	bifang_published_check_statement(planned->utilityStmt);
 }
 
 static void

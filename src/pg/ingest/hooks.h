@@ -7,6 +7,9 @@
 
 #include "postgres.h"
 
+#include "nodes/plannodes.h"
+#include "utils/snapshot.h"
+
 /*
  * Collects a warning of a running ingest, to be stored for bifang.lag. Returns false if the message
  * is not to be logged.
@@ -17,6 +20,11 @@ extern void bifang_decoder_quieten(ErrorData *e);
 
 /* Is this backend applying the changes of a mirror, or copying one? */
 extern bool bifang_mirrors_are_running(void);
+/*
+ * Raises if the statement reads a mirror that is known to differ from its source, or two mirrors
+ * that show different moments of it.
+ */
+extern void bifang_mirrors_check_statement(const PlannedStmt *stmt, Snapshot snap);
 /*
  * Ends the single mirrors whose source or target is being dropped. A mirror that follows its
  * source's name goes on if another table has taken that name.

@@ -33,7 +33,9 @@ typedef struct BifangMirrorAlert
 
 /* Returns all causes that the owner has not acknowledged, as one alert. NULL: there is none. */
 extern BifangMirrorAlert *bifang_mirror_alert(Oid target);
-/* Accepts the present causes of the alert, and returns their number. */
+/* Raises if the foreign table is a mirror whose rows are known to differ from its source's. */
+extern void bifang_mirror_check_load(Oid relid);
+/* Accepts the present causes of alerts and of failing queries, and returns their number. */
 extern int bifang_mirror_acknowledge(Oid relid);
 /*
  * Returns when the worker is to compare the table with its source; DT_NOEND if never. Without
@@ -51,7 +53,10 @@ extern List *bifang_mirrored_schemas(void);
  * Returns the target schema.
  */
 extern Oid bifang_mirror_define_schema(FunctionCallInfo fcinfo);
-/* Marks a mirror as needing a new copy of its source. Returns false if it is no active mirror. */
+/*
+ * Marks a mirror as needing a new copy of its source, until which its queries fail. Returns false
+ * if it is no active mirror.
+ */
 extern bool bifang_mirror_outdate(Oid target);
 /* Raises if the current user could not mirror from that server. */
 extern void bifang_remote_upstream_try(Oid server, bool *logged_in);

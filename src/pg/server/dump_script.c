@@ -137,6 +137,8 @@ form_of_utility(const PlannedStmt *stmt)
 		case T_CreateForeignServerStmt:
 		case T_AlterOwnerStmt:
 		case T_CommentStmt:
+		case T_CreatePublicationStmt:
+		case T_AlterPublicationStmt:
 		case T_GrantStmt: return BIFANG_DUMP_OTHER;
 		default: return BIFANG_DUMP_NONE;
 	}

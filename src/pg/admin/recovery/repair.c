@@ -33,6 +33,7 @@
 #include "pg/maintain/lake.h"
 #include "pg/admin/recovery/lost_files.h"
 #include "pg/admin/recovery/private_files.h"
+#include "pg/ingest/mirrors.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/server/embedded.h"
 #include "pg/server/encoding.h"
@@ -263,5 +264,7 @@ bifang_repair(PG_FUNCTION_ARGS)
 		CommandCounterIncrement();
 	}
 	bifang_repair_key(&r.t, &lost);
+	if (tuplestore_tuple_count(r.rsinfo->setResult) > 0)
+		(void) bifang_mirror_outdate(relid);
 	return (Datum) 0;
 }

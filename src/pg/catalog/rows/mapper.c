@@ -160,13 +160,14 @@ field_value(Form_pg_attribute att, Size entry, const char *object, bool *isnull)
 static void *
 read_row(const BifangFields *f, Relation rel, HeapTuple tuple, void *object)
 {
+	const int n = RelationGetDescr(rel)->natts == f->n - f->n_new ? f->n - f->n_new : f->n;
 	Datum values[COLUMNS_MAX];
 	bool nulls[COLUMNS_MAX];
 
 	Assert(f->n <= COLUMNS_MAX);
-	bifang_rows_read(rel, tuple, f->n, values, nulls);
+	bifang_rows_read(rel, tuple, n, values, nulls);
 	memset(object, 0, f->size);
-	for (int i = 0; i < f->n; i++)
+	for (int i = 0; i < n; i++)
 		if (!nulls[i])
 			read_field(TupleDescAttr(RelationGetDescr(rel), i), f->offsets[i], values[i], object);
 	if (f->row != BIFANG_NO_MEMBER)
@@ -212,7 +213,7 @@ open_table(BifangCursor *c, const BifangFields *f, Oid relid, const BifangLookup
 	if (c->owns_snap)
 		c->snap = RegisterSnapshot(lookup->sees == BIFANG_SEES_WORK		 ? bifang_work_snapshot()
 								   : lookup->sees == BIFANG_SEES_CATALOG ? GetCatalogSnapshot(relid)
-																		 : GetLatestSnapshot());
+																		 : bifang_newest_snapshot());
 	else if (c->snap == NULL)
 		c->snap = &c->dirty;
 }

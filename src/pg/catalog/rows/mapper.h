@@ -56,6 +56,7 @@ typedef struct BifangFields
 	Size row;  /* offset of the member that gets the row's TID, or BIFANG_NO_MEMBER */
 	int n;
 	const Size *offsets; /* a BIFANG_MEMBER() for each column */
+	int n_new;			 /* how many of the last columns the extension's previous version lacks */
 } BifangFields;
 
 /* Initializes a BifangFields for a table with the listed columns. */

@@ -38,6 +38,7 @@
 #include "pg/ddl/move/replacement.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/ddl/tables/probe.h"
+#include "pg/ddl/tables/published.h"
 #include "pg/server/attempt.h"
 #include "pg/server/roles.h"
 #include "pg/server/spi.h"
@@ -315,6 +316,8 @@ move(Move *m, const char *function)
 	lock_against_ddl(m);
 	check_kind(m);
 	check_rights_of_owner(&m->replacement);
+	if (is_to_lake(m))
+		bifang_check_unpublished(m->replacement.partition);
 	caller = bifang_become_owner(m->replacement.partition);
 	set_settings();
 	bifang_spi_begin();

@@ -18,6 +18,7 @@
 #include "utils/rel.h"
 #include "utils/syscache.h"
 
+#include "base/same_text.h"
 #include "pg/catalog/option/options.h"
 #include "pg/server/encoding.h"
 #include "pg/server/lists.h"
@@ -96,10 +97,11 @@ wrapper_validator(Oid relid)
 
 /* Into the options of a catalog's row: `old` are those that it has, `at` is their column. */
 static void
-add_options(Oid catalog, Oid relid, HeapTuple tuple, Datum old, int at, List *options)
+add_options(Oid catalog, Oid relid, HeapTuple tuple, Datum old, int at, List *options,
+			Oid validator)
 {
 	Relation rel = table_open(catalog, RowExclusiveLock);
-	Datum value = transformGenericOptions(catalog, old, options, wrapper_validator(relid));
+	Datum value = transformGenericOptions(catalog, old, options, validator);
 	bool is_null = DatumGetPointer(value) == NULL;
 
 	tuple = heap_modify_tuple_by_cols(tuple, RelationGetDescr(rel), 1, &at, &value, &is_null);
@@ -108,8 +110,8 @@ add_options(Oid catalog, Oid relid, HeapTuple tuple, Datum old, int at, List *op
 	table_close(rel, RowExclusiveLock);
 }
 
-void
-bifang_alter_table_options(Oid relid, List *options)
+static void
+alter_table_options(Oid relid, List *options, Oid validator)
 {
 	HeapTuple tuple = SearchSysCacheCopy1(FOREIGNTABLEREL, ObjectIdGetDatum(relid));
 	bool is_null;
@@ -119,7 +121,25 @@ bifang_alter_table_options(Oid relid, List *options)
 		elog(ERROR, "cache lookup failed for foreign table %u", relid);
 	old = SysCacheGetAttr(FOREIGNTABLEREL, tuple, Anum_pg_foreign_table_ftoptions, &is_null);
 	add_options(ForeignTableRelationId, relid, tuple, is_null ? PointerGetDatum(NULL) : old,
-				Anum_pg_foreign_table_ftoptions, options);
+				Anum_pg_foreign_table_ftoptions, options, validator);
+}
+
+void
+bifang_alter_table_options(Oid relid, List *options)
+{
+	alter_table_options(relid, options, wrapper_validator(relid));
+}
+
+void
+bifang_set_read_only(Oid relid, bool read_only)
+{
+	const char *value = read_only ? "true" : NULL;
+
+	if (bf_same_text(bifang_table_option(relid, "read_only"), value))
+		return;
+	alter_table_options(relid, list_make1(bifang_option_setting(relid, "read_only", value)),
+						InvalidOid);
+	CommandCounterIncrement();
 }
 
 void
@@ -133,7 +153,8 @@ bifang_add_column_option(Oid relid, AttrNumber attnum, const char *name, const c
 		elog(ERROR, "cache lookup failed for attribute %d of relation %u", attnum, relid);
 	old = SysCacheGetAttr(ATTNUM, tuple, Anum_pg_attribute_attfdwoptions, &is_null);
 	add_options(AttributeRelationId, relid, tuple, is_null ? PointerGetDatum(NULL) : old,
-				Anum_pg_attribute_attfdwoptions, list_make1(bifang_option_change(name, value)));
+				Anum_pg_attribute_attfdwoptions, list_make1(bifang_option_change(name, value)),
+				wrapper_validator(relid));
 }
 
 DefElem *

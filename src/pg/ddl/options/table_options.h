@@ -34,6 +34,9 @@ extern DefElem *bifang_option_setting(Oid relid, const char *name, const char *v
 extern void bifang_alter_table_options(Oid relid, List *changes);
 /* Adds or sets it; value NULL: drops it if it is there. The next command sees the change. */
 extern void bifang_set_table_option(Oid relid, const char *name, const char *value);
+/* Sets or drops the option read_only. The other options are not checked against the user's rights.
+ */
+extern void bifang_set_read_only(Oid relid, bool read_only);
 extern void
 bifang_add_column_option(Oid relid, AttrNumber attnum, const char *name, const char *value);
 /* Adds or sets the options "namespace" and "table". */

@@ -37,6 +37,7 @@
 #include "utils/varlena.h"
 
 #include "pg/catalog/cache.h"
+#include "pg/catalog/feeds.h"
 #include "pg/catalog/option/options.h"
 #include "pg/catalog/partition_changes.h"
 #include "pg/catalog/point.h"
@@ -660,10 +661,25 @@ check_second_name(Oid relid, const AlterTableStmt *stmt)
 }
 
 static void
+check_mirror_stays_read_only(Oid relid)
+{
+	BifangOptions o;
+
+	if (bifang_binding_options(relid, &o) && !o.read_only && bifang_is_mirror(relid))
+		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+						errmsg("cannot make mirror \"%s\" writable", get_rel_name(relid)),
+						errdetail("It would differ from its source."),
+						errhint("Change the source, or stop mirroring with bifang.drop_mirror() or "
+								"bifang.drop_mirror_schema().")));
+}
+
+static void
 follow_alter(Oid relid, const Node *command)
 {
 	const List *options = bifang_altered_options(command);
 
+	if (bifang_option_in(options, "read_only") != NULL)
+		check_mirror_stays_read_only(relid);
 	if (bifang_binds_anew(command))
 		check_binding(relid);
 	else if (bifang_option_in(options, "read_only") != NULL)

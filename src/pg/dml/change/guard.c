@@ -28,6 +28,7 @@
 #include "lake/maintain/commit_marker.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/changes/deleted.h"
+#include "pg/catalog/feeds.h"
 #include "pg/catalog/key/key.h"
 #include "pg/catalog/rows/rows.h"
 #include "pg/catalog/store/access.h"
@@ -225,6 +226,21 @@ check_schema(const BifangLakeTable *row, const BfIceMetadata *old, const BfIceMe
 				 errhint(RETRY_HINT)));
 }
 
+/* Other engines may compact a mirror, but its rows are its source's. */
+static void
+check_mirror(const BifangLakeTable *row, const BfIceMetadata *old, const BfIceMetadata *next)
+{
+	const BfIceSince since = bf_ice_serve_new_on_main(old, next);
+
+	if ((!since.whole || (since.effects & ~(uint32) BF_ICE_MOVES) != 0) &&
+		bifang_is_mirror(bifang_lake_writer(row)))
+		ereport(ERROR,
+				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+				 errmsg("commit to lake table %s.%s is refused: it changes the rows of a mirror",
+						row->ns, row->name),
+				 errhint("Change the mirror's source instead.")));
+}
+
 /* What the server can't read, it can't read wrongly; and a table that is damaged may be mended. An
  * outage of the store is neither. */
 static void
@@ -252,6 +268,7 @@ check_successor(const BifangLakeTable *row, const char *new_path)
 		status = bf_ice_check_successor(arena, old->metadata, next->metadata, &err);
 	if (status == BF_OK)
 	{
+		check_mirror(row, old->metadata, next->metadata);
 		check_rollback(row, arena, old->metadata, next->metadata);
 		check_schema(row, old->metadata, next->metadata);
 		status = bf_ice_refuse_late_files(arena, old->metadata, next, &err);

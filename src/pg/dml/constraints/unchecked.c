@@ -84,6 +84,12 @@ bifang_with_unchecked_rows(void (*work)(void *arg), void *arg)
 	PG_END_TRY();
 }
 
+bool
+bifang_reads_unchecked_rows(void)
+{
+	return is_off;
+}
+
 /* The session's memory ------------------------------------------------------------------------- */
 
 static Passed *

@@ -24,7 +24,9 @@ extern int64 bifang_first_unchecked(const BfIceMetadata *before, const BfIceMeta
 extern void bifang_check_unchecked(const QueryDesc *query);
 /* Checks the table's recorded rows, which spares queries that work. A violation is left to them. */
 extern void bifang_try_to_check(Oid relid);
-/* Calls `work`, whose queries return the rows as they are. */
+/* Calls `work`, whose queries return the rows as they are, also of a mirror that differs. */
 extern void bifang_with_unchecked_rows(void (*work)(void *arg), void *arg);
+/* True during such work. */
+extern bool bifang_reads_unchecked_rows(void);
 
 #endif

@@ -176,11 +176,42 @@ static const char parts_sql[] =
 	"  GROUP BY oid HAVING bool_or(own <> attnum)) o ON o.oid = n.oid"
 	" WHERE n.relkind <> 'p' GROUP BY 1)";
 
+/*
+ * A value of a type such as regclass is sent as an object's name, and a rename changes no row. So
+ * `names` has a hash of all names of that kind, for each table with such a column. It leaves out
+ * the foreign tables that a copy makes.
+ */
+static const char names_sql[] =
+	"objects (type, oid, name) AS ("
+	" SELECT 'regclass', oid, oid::regclass::text FROM pg_class"
+	"  WHERE oid >= 16384 AND relkind NOT IN ('f', 't') AND relpersistence <> 't'"
+	" UNION ALL SELECT 'regtype', t.oid, t.oid::regtype::text FROM pg_type t"
+	"  LEFT JOIN pg_class c ON c.oid = typrelid WHERE t.oid >= 16384 AND typelem = 0"
+	"  AND (relkind = 'f' OR relpersistence = 't') IS NOT TRUE"
+	" UNION ALL SELECT 'regproc', oid, oid::regprocedure::text FROM pg_proc WHERE oid >= 16384"
+	" UNION ALL SELECT 'regoper', oid, oid::regoperator::text FROM pg_operator WHERE oid >= 16384"
+	" UNION ALL SELECT 'regconfig', oid, oid::regconfig::text FROM pg_ts_config"
+	" UNION ALL SELECT 'regdictionary', oid, oid::regdictionary::text FROM pg_ts_dict"
+	" UNION ALL SELECT 'regcollation', oid, collname FROM pg_collation WHERE oid >= 16384"
+	" UNION ALL SELECT 'regnamespace', oid, nspname FROM pg_namespace WHERE nspname !~ '^pg_'"
+	" UNION ALL SELECT k, oid, rolname FROM pg_roles, unnest('{regrole,aclitem}'::text[]) k),"
+	"named AS MATERIALIZED (SELECT DISTINCT r.oid AS root, ltrim(b.typname, '_') AS type"
+	" FROM roots r JOIN pg_attribute ON attrelid = r.oid AND attnum > 0"
+	" JOIN pg_type t ON t.oid = atttypid"
+	" JOIN pg_type b ON b.oid = CASE t.typtype WHEN 'd' THEN t.typbasetype ELSE t.oid END"
+	" WHERE b.oid < 16384 AND b.typname ~ '^_?(reg|aclitem)'),"
+	"names AS MATERIALIZED (SELECT root, (1 + sum(coalesce((SELECT"
+	" sum(hashtext(concat(oid, ' ', name)) & 2147483647) FROM objects o"
+	" WHERE starts_with(named.type, o.type)), 0)) % 2147483647)::int8 AS hash"
+	" FROM named GROUP BY 1),";
+
+static const char no_names_sql[] = "names (root, hash) AS (SELECT 0::oid, 0::int8 WHERE false),";
+
 /* Its arguments are the number of the cluster, and which tables count. */
 #define TABLES_SQL                                                                                \
 	" SELECT jsonb_strip_nulls(jsonb_build_object('oid', n.oid, 'schema', n.nspname,"             \
 	"  'name', n.relname, 'natts', (SELECT relnatts FROM pg_class WHERE oid = n.oid),"            \
-	"  'cluster', %u,"                                                                            \
+	"  'cluster', %u, 'names', (SELECT hash FROM names WHERE root = n.oid),"                      \
 	"  'via_root', n.relkind = 'p' AND (SELECT pubviaroot FROM pub), 'columns', d.columns,"       \
 	"  'hides_truncate', (SELECT true FROM pub WHERE NOT pubtruncate),"                           \
 	"  'has_heirs', nullif(n.relkind = 'r' AND n.oid IN (SELECT inhparent FROM pg_inherits),"     \
@@ -226,6 +257,7 @@ static const char digests_sql[] =
 	" WHERE oid = ANY (ARRAY(SELECT part FROM parts)))"
 	" SELECT concat(root, ' ', sum(hashtidextended(at, id # (xmin::text::int8 << 32)))) FROM ("
 	"  SELECT root, columns # oid::int8, version, at FROM classes"
+	"  UNION ALL SELECT root, hash, '0', '(0,0)' FROM names"
 	"  UNION ALL SELECT root, t.oid::int8, t.xmin, t.ctid FROM rels"
 	"   JOIN pg_class t ON t.oid = toast"
 	"  UNION ALL SELECT root, indexrelid::int8, i.xmin, i.ctid FROM rels"
@@ -294,8 +326,8 @@ bifang_catalog_query_shapes(const BifangCatalogQuery *q)
 		q->publication == NULL ? "true" : "(SELECT to_jsonb(pub) ->> 'pubgencols' = 's' FROM pub)";
 	const char *counts = q->only_published ? "(l.is_published OR n.published IS NOT NULL)" : "true";
 
-	return psprintf("%s%s" COLUMNS_SQL "%s%s%s%s" TABLES_SQL, head_sql(q, "oid"), tree_sql,
-					sends_generated, type_parts_sql, types_sql, own_types_sql, parts_sql,
+	return psprintf("%s%s%s" COLUMNS_SQL "%s%s%s%s" TABLES_SQL, head_sql(q, "oid"), names_sql,
+					tree_sql, sends_generated, type_parts_sql, types_sql, own_types_sql, parts_sql,
 					number_of_cluster(q->cluster), counts);
 }
 
@@ -305,5 +337,6 @@ bifang_catalog_query_digests(const BifangCatalogQuery *q)
 	const char *columns =
 		"oid, xmin AS version, ctid AS at, reltoastrelid AS toast, relnamespace AS schema";
 
-	return psprintf("%s%s%s%s", head_sql(q, columns), classes_sql, type_parts_sql, digests_sql);
+	return psprintf("%s%s%s%s%s", head_sql(q, columns), q->lacks_names ? no_names_sql : names_sql,
+					classes_sql, type_parts_sql, digests_sql);
 }

@@ -26,6 +26,7 @@ typedef struct BifangCatalogQuery
 	const char *publication;
 	const char *cluster; /* text that begins with the source's system identifier; NULL: unknown */
 	bool only_published; /* tables outside the publication are left out */
+	bool lacks_names;	 /* no table is known to have a column of a type such as regclass */
 } BifangCatalogQuery;
 
 /* Returns a query that selects each source table's definition as JSON text, by ascending OID. */

@@ -209,6 +209,7 @@ on_change(LogicalDecodingContext *ctx, ReorderBufferTXN *txn, Relation rel,
 	add_row(d, 'N', RelationGetDescr(rel), bifang_decoded_tuple(change->data.tp.newtuple));
 	bifang_inbox_put(d->upstream->inbox, txn->xid, d->message.data, d->message.len);
 	d->upstream->n_changes++;
+	d->upstream->changed_lsn = txn->end_lsn;
 	MemoryContextSwitchTo(caller);
 	MemoryContextReset(d->change_cxt);
 }

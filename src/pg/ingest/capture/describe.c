@@ -37,6 +37,9 @@ query_of(const BifangUpstream *u, const BifangMirrorSet *set)
 		.cluster = bifang_set_is_local(set) ? bifang_catalog_origin() : set->history,
 		.only_published = set->asked.publication != NULL};
 
+	q.lacks_names = u->tables != NULL;
+	bifang_foreach (const BifangSourceTable, t, u->tables != NULL ? u->tables->all : NIL)
+		q.lacks_names &= bifang_shape_member(t->json, "names") == NULL;
 	if (bifang_set_rules(set)->follows_schema)
 		q.schema = quote_literal_cstr(set->asked.source_schema);
 	else

@@ -90,9 +90,15 @@ static const Size mirror_offsets[] = {MIRROR(schema),
 									  MIRROR(check.sequence),
 									  MIRROR(check.differences),
 									  MIRROR(check.probation),
-									  MIRROR(check.missing)};
-static const BifangFields mirror_fields = {"schema_mirror_table", sizeof(BifangMirror), MIRROR(row),
-										   lengthof(mirror_offsets), mirror_offsets};
+									  MIRROR(check.missing),
+									  MIRROR(faults),
+									  MIRROR(stale_views),
+									  MIRROR(has.is_incomplete),
+									  MIRROR(trouble.is_lasting),
+									  MIRROR(ahead)};
+static const BifangFields mirror_fields = {"schema_mirror_table", sizeof(BifangMirror),
+										   MIRROR(row),			  lengthof(mirror_offsets),
+										   mirror_offsets,		  .n_new = 5};
 
 enum
 {
@@ -162,6 +168,16 @@ bifang_mirror_of(Oid target)
 	const BifangMirrorSet *single = m == NULL ? bifang_single_of(target) : NULL;
 
 	return single != NULL ? linitial(single->mirrors) : m;
+}
+
+BifangMirror *
+bifang_mirror_seen(Oid target, Snapshot snap)
+{
+	const List *rows = bifang_fields_list(
+		&mirror_fields,
+		&(BifangLookup){"schema_mirror_table_target_idx", {BIFANG_IS_OID(target)}, snap});
+
+	return rows != NIL ? linitial(rows) : bifang_single_seen(target, snap);
 }
 
 BifangMirrorSet *
@@ -241,6 +257,7 @@ bifang_mirror_outdate(Oid target)
 	if (m == NULL || !(bifang_mirror_takes_changes(m) || bifang_mirror_lacks_rows(m)))
 		return false;
 	bifang_mirror_set_state(set, m, BIFANG_MIRROR_OUTDATED);
+	m->has.is_incomplete = true;
 	set->caught_up = false;
 	if (OidIsValid(schema))
 		bifang_fields_write(&mirror_fields, m);

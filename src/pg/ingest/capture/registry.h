@@ -9,6 +9,8 @@
 
 #include "postgres.h"
 
+#include "utils/snapshot.h"
+
 #include "pg/ingest/capture/set.h"
 
 /* Returns the latest state of each mirrored schema (BifangMirrorSet *), without its mirrors. */
@@ -19,6 +21,8 @@ extern BifangMirrorSet *bifang_set_of_schema(Oid schema);
 extern Oid bifang_schema_of_mirror(Oid target);
 /* Returns the latest state of a mirror of either kind, only to be read; NULL for another table. */
 extern BifangMirror *bifang_mirror_of(Oid target);
+/* The same as of the snapshot, and so with the state of the rows that the snapshot shows. */
+extern BifangMirror *bifang_mirror_seen(Oid target, Snapshot snap);
 /* Waits for BIFANG_SET_STREAM of a mirror's set, and returns the set; NULL for another table. */
 extern BifangMirrorSet *bifang_set_lock_of_mirror(Oid target);
 

@@ -59,14 +59,11 @@ bifang_mirror_lacks_rows(const BifangMirror *m)
 			(m->state == BIFANG_MIRROR_FOLLOWING && m->has.pending != NIL));
 }
 
-void
-bifang_mirror_warn_of_new_source(const BifangMirror *m, const char *name)
+bool
+bifang_mirror_is_incomplete(const BifangMirror *m)
 {
-	ereport(
-		WARNING,
-		(errmsg("the rows of mirror \"%s\" are replaced, because another table is named \"%s\" now",
-				get_rel_name(m->target), name),
-		 errhint("Older snapshots of the mirror have the former rows until they expire.")));
+	return m->has.is_incomplete || m->has.pending != NIL ||
+		   (m->has.copied_under != NIL && !equal(m->has.copied, m->leaves));
 }
 
 BifangMirror *

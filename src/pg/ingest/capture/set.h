@@ -50,6 +50,8 @@ typedef struct BifangMirrorContents
 	 */
 	List *copied_under;
 	List *copied;
+	/* the rows are of no state of the source, until the next whole copy */
+	bool is_incomplete;
 } BifangMirrorContents;
 
 typedef struct BifangFailures
@@ -57,6 +59,7 @@ typedef struct BifangFailures
 	int32 failures; /* number of consecutive failures */
 	TimestampTz retry_at;
 	const char *error;
+	bool is_lasting; /* the error is no outage or conflict, which would end by itself */
 } BifangFailures;
 
 /* What the worker's last comparison of a mirror with its source has found; see mirror/checks.c. */
@@ -68,7 +71,7 @@ typedef struct BifangMirrorCheck
 	int64 shape;			 /* a hash of the source's definition; 0: another check is wanted */
 	int64 snapshot;			 /* the id of the lake table's snapshot; -1: it had none */
 	int64 sequence;			 /* that snapshot's sequence number */
-	int64 differences;		 /* the rows that differ, and are not copied again */
+	int64 differences;		 /* the rows that differ, until the next copy */
 	int32 probation;		 /* checks that must pass before another difference gets a copy */
 	List *missing; /* names (String) of the source's columns that the mirror should have too */
 } BifangMirrorCheck;
@@ -101,12 +104,22 @@ typedef struct BifangMirror
 	List *former_names;
 	List *acknowledged; /* the messages (String) of the alerts that the owner has accepted */
 	BifangMirrorCheck check;
+	List *faults;	   /* the messages (String) of differences that no copy mends */
+	List *stale_views; /* OIDs of the views that were made for other columns */
+	/*
+	 * While the mirror is not FOLLOWING: its own OID, and those of the mirrors whose rows have
+	 * changed since. Without its own, as after a restore, any mirror may have changed.
+	 */
+	List *ahead;
+	/* A single mirror's rows are the source's from this position up to the set's. */
+	XLogRecPtr changed_lsn;
 
 	/* The remaining members are not stored in the catalog. */
 	ItemPointerData row; /* TID of the catalog row; invalid if the mirror is not stored yet */
 	bool is_changed;
 	bool is_removed;
-	bool ends; /* the source is gone, so the changes now read are the mirror's last */
+	bool has_new_rows; /* its rows have changed since the set last advanced */
+	bool ends;		   /* the source is gone, so the changes now read are the mirror's last */
 	int n_copies;
 } BifangMirror;
 
@@ -118,7 +131,8 @@ typedef struct BifangMirrorSchemaArgs
 	Oid source_server; /* the source's foreign server; InvalidOid: the source is in this database */
 	/* the user's publication; NULL: the mirrors have their own, named after the slot */
 	const char *publication;
-	List *exclude; /* patterns (String) of the tables and columns to leave out */
+	List *exclude;		  /* patterns (String) of the tables and columns to leave out */
+	List *newly_excluded; /* the patterns that this call has added; not stored */
 	List *admit; /* patterns (String) of left-out tables and columns to include again; not stored */
 	Datum options; /* table options for the mirrors, as jsonb */
 	/* take over existing lake tables; applies only to this call, though release 0.4 stored it */
@@ -195,6 +209,13 @@ bifang_set_id(const BifangMirrorSet *set)
 								   : ((const BifangMirror *) linitial(set->mirrors))->target;
 }
 
+/* True if the mirror follows no table, because its source was dropped or is excluded. */
+static inline bool
+bifang_mirror_has_ended(const BifangMirror *m)
+{
+	return m->state == BIFANG_MIRROR_DROPPED || m->state == BIFANG_MIRROR_LEFT_OUT;
+}
+
 /* Returns the stored definition of the mirror's source, with its column mapping, or NULL. */
 extern BfSourceShape *bifang_mirror_shape(BifangMirror *m);
 extern void bifang_mirror_set_shape(BifangMirror *m, BfSourceShape *shape);
@@ -202,8 +223,8 @@ extern void bifang_mirror_set_shape(BifangMirror *m, BfSourceShape *shape);
 extern bool bifang_mirror_lacks_rows(const BifangMirror *m);
 /* True if the mirror's decoded changes are applied or stored for later, rather than discarded. */
 extern bool bifang_mirror_takes_changes(const BifangMirror *m);
-/* Warns that the mirror's rows are replaced, because another table has the name of its source. */
-extern void bifang_mirror_warn_of_new_source(const BifangMirror *m, const char *name);
+/* True if the mirror has the rows of only some partitions, or has them as of different moments. */
+extern bool bifang_mirror_is_incomplete(const BifangMirror *m);
 /* Returns the set's mirror whose foreign table is `target`, or NULL. */
 extern BifangMirror *bifang_set_mirror(const BifangMirrorSet *set, Oid target);
 

@@ -16,7 +16,9 @@
 #include "utils/memutils.h"
 
 #include "mirror/texts.h"
+#include "pg/catalog/option/options.h"
 #include "pg/catalog/rows/mapper.h"
+#include "pg/ddl/options/table_options.h"
 #include "pg/ingest/capture/shape.h"
 #include "pg/ingest/capture/slot.h"
 #include "pg/ingest/capture/state.h"
@@ -62,8 +64,13 @@ static const Size offsets[] = {AT(mirror.target),
 							   AT(mirror.check.sequence),
 							   AT(mirror.check.differences),
 							   AT(mirror.check.probation),
-							   AT(mirror.check.missing)};
-static const BifangFields fields = {"mirror", sizeof(Row), AT(set.row), lengthof(offsets), offsets};
+							   AT(mirror.check.missing),
+							   AT(mirror.faults),
+							   AT(mirror.stale_views),
+							   AT(mirror.has.is_incomplete),
+							   AT(mirror.changed_lsn)};
+static const BifangFields fields = {"mirror",		   sizeof(Row), AT(set.row),
+									lengthof(offsets), offsets,		.n_new = 4};
 
 /* ---- shapes as arrays ---- */
 
@@ -156,6 +163,20 @@ bifang_single_of(Oid target)
 	return set_of(r);
 }
 
+BifangMirror *
+bifang_single_seen(Oid target, Snapshot snap)
+{
+	Row *r = palloc(sizeof *r);
+
+	if (!bifang_fields_find(&fields, &(BifangLookup){"mirror_pkey", {BIFANG_IS_OID(target)}, snap},
+							r))
+		return NULL;
+	read_arrays(r);
+	r->mirror.applied_lsn = r->set.applied_lsn;
+	r->mirror.applied_at = r->set.applied_at;
+	return &r->mirror;
+}
+
 BifangMirrorProgress
 bifang_mirror_progress(Oid target)
 {
@@ -183,6 +204,7 @@ bifang_single_store(const BifangMirrorSet *set)
 {
 	Row r = {.set = *set, .mirror = *(const BifangMirror *) linitial(set->mirrors)};
 
+	r.mirror.has.is_incomplete = bifang_mirror_is_incomplete(&r.mirror);
 	write_arrays(&r);
 	bifang_fields_write(&fields, &r);
 }
@@ -190,6 +212,10 @@ bifang_single_store(const BifangMirrorSet *set)
 void
 bifang_single_drop(const BifangMirrorSet *set)
 {
+	const Oid target = bifang_set_id(set);
+
+	if (bifang_table_is_ours(target))
+		bifang_set_read_only(target, false);
 	bifang_fields_delete(&fields, &(Row){.set = *set});
 	bifang_slot_drop_at_commit(set->slot);
 }
@@ -220,7 +246,6 @@ bifang_single_follow_name(BifangMirrorSet *set)
 		 get_rel_relkind(named) != RELKIND_PARTITIONED_TABLE) ||
 		!may_succeed(m, named))
 		return false;
-	bifang_mirror_warn_of_new_source(m, shape->name);
 	bifang_mirror_set_state(set, m, BIFANG_MIRROR_OUTDATED);
 	m->source = named;
 	return true;

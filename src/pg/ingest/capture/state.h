@@ -16,5 +16,8 @@ extern void
 bifang_mirror_set_state(const BifangMirrorSet *set, BifangMirror *m, BifangMirrorState state);
 /* Abandons the mirror's background copy, if one is under way, so that the copy starts over. */
 extern void bifang_mirror_cancel_copy(const BifangMirrorSet *set, BifangMirror *m);
+/* Records in the mirrors that stay behind which others have new rows. Call it when the set
+ * advances. */
+extern void bifang_mirrors_note_advance(const BifangMirrorSet *set);
 
 #endif

@@ -1,11 +1,13 @@
 /*
- * pg/ingest/mirror/alerts.c: the alerts of a mirror in bifang.lag.
+ * pg/ingest/mirror/alerts.c: why a mirror does not show what its source has; see alerts.h.
  *
- * An alert is computed from the present state, so it ends with its cause:
+ * A cause is computed from the recorded state. It fails queries (reads.c), and most raise an alert
+ * in bifang.lag:
  *
  *   differs   the source has rows or columns that the mirror lacks, or the other way round
- *   stale     a view uses a table or column that has no source, or that was renamed and whose
- *             former name another one has taken; a single mirror counts as a view of its source
+ *   stale     a view uses a table or column that has no source, that it was not made for, or that
+ *             was renamed and whose former name another one has taken; a single mirror counts as a
+ *             view of its source
  *
  * The catalog does not remember names, so BifangMirror.former_names has pairs of a former and a
  * present name in the source. The present name "" stands for the table.
@@ -15,14 +17,18 @@
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 
+#include "pg/catalog/tables/bound.h"
+#include "pg/catalog/work/work.h"
 #include "pg/ingest/capture/registry.h"
+#include "pg/ingest/capture/shape.h"
 #include "pg/ingest/mirror/internal.h"
 #include "pg/ingest/mirrors.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 
 #define THE_TABLE ""
-#define STALE_HINT "Change the view, or call bifang.acknowledge()."
+#define OR_ACKNOWLEDGE " To read the mirror as it is, call bifang.acknowledge()."
+#define STALE_HINT "Change the view." OR_ACKNOWLEDGE
 
 /* ---- former names ---- */
 
@@ -88,29 +94,57 @@ bifang_alerts_note_renames(BifangMirror *m, const BfSourceShape *now)
 
 /* ---- causes ---- */
 
+static BifangCause *
+new_cause(const char *name, const char *message, const char *hint)
+{
+	return BIFANG_NEW(BifangCause, .alert = {name, message, hint});
+}
+
 static List *
 add_cause(List *causes, const char *name, const char *message, const char *hint)
 {
-	return lappend(causes, BIFANG_NEW(BifangMirrorAlert, name, message, hint));
+	return lappend(causes, new_cause(name, message, hint));
+}
+
+static List *
+add_view(List *causes, Oid view, const char *why, const char *hint)
+{
+	const char *name = get_rel_name(view);
+	const char *schema = get_namespace_name(get_rel_namespace(view));
+	BifangCause *cause;
+
+	if (name == NULL || schema == NULL)
+		return causes;
+	cause = new_cause("stale",
+					  psprintf("view %s %s", quote_qualified_identifier(schema, name), why), hint);
+	cause->view = view;
+	return lappend(causes, cause);
 }
 
 /* Adds a cause for each view of the column, or with 0 of the table. */
 static List *
 add_views(List *causes, const BifangMirror *m, AttrNumber attnum, const char *why)
 {
-	bifang_foreach_oid (view, bifang_views_using(m->target, attnum))
-	{
-		const char *name = get_rel_name(view);
-		const char *schema = get_namespace_name(get_rel_namespace(view));
-		const char *column = attnum != 0 ? get_attname(m->target, attnum, true) : NULL;
+	const char *column = attnum != 0 ? get_attname(m->target, attnum, true) : NULL;
+	const char *used = column != NULL ? psprintf("column \"%s\"", column) : "the mirror";
 
-		if (name != NULL && schema != NULL)
-			causes = add_cause(
-				causes, "stale",
-				psprintf("view %s uses %s, %s", quote_qualified_identifier(schema, name),
-						 column != NULL ? psprintf("column \"%s\"", column) : "the mirror", why),
-				STALE_HINT);
-	}
+	bifang_foreach_oid (view, bifang_views_using(m->target, attnum))
+		causes = add_view(causes, view, psprintf("uses %s, %s", used, why), STALE_HINT);
+	return causes;
+}
+
+/* After a restore, an OID may be that of another view. */
+static List *
+add_stale_views(List *causes, const BifangMirror *m)
+{
+	const List *views = m->stale_views != NIL ? list_concat(bifang_views_on(m->target),
+															bifang_views_using(m->target, 0))
+											  : NIL;
+
+	bifang_foreach_oid (view, m->stale_views)
+		if (list_member_oid(views, view))
+			causes = add_view(causes, view, "was made for a former column or type of the mirror",
+							  "Drop the view, and create it again." OR_ACKNOWLEDGE);
 	return causes;
 }
 
@@ -123,13 +157,45 @@ is_computed(Oid target, AttrNumber attnum)
 	return get_attgenerated(target, attnum) != '\0' || options.meta != BF_FACT_NONE;
 }
 
+/* Such a column is NULL, or has old values. Only its views raise an alert, because the owner of a
+ * single mirror adds a column before the next ingest fills it. */
 static List *
-add_columns_without_source(List *causes, const BifangMirror *m, const BfSourceShape *shape)
+add_columns_without_source(List *causes, const BifangMirror *m)
 {
-	for (AttrNumber i = 1; get_attname(m->target, i, true) != NULL; i++)
-		if (bf_shape_source_of(shape, i) == NULL && bifang_views_using(m->target, i) != NIL &&
-			!is_computed(m->target, i))
-			causes = add_views(causes, m, i, "which has no source");
+	const char *name;
+
+	for (AttrNumber i = 1; (name = get_attname(m->target, i, true)) != NULL; i++)
+	{
+		BifangCause *cause;
+
+		if (list_member_int(m->has.targets, i) || get_attnum(m->target, name) != i ||
+			is_computed(m->target, i))
+			continue;
+		cause =
+			new_cause(NULL, psprintf("column \"%s\" has no source", name),
+					  "If the source has such a column, call bifang.ingest(). Otherwise drop the "
+					  "column, and the views that use it." OR_ACKNOWLEDGE);
+		cause->attnum = i;
+		causes = lappend(add_views(causes, m, i, "which has no source"), cause);
+	}
+	return causes;
+}
+
+/* No round drops a column from a mirror that has ended. */
+static List *
+add_excluded_columns(List *causes, const BifangMirror *m)
+{
+	const BifangMirrorSet *set = bifang_set_of_schema(m->schema);
+	const char *name;
+
+	for (AttrNumber i = 1; set != NULL && (name = get_attname(m->target, i, true)) != NULL; i++)
+		if (get_attnum(m->target, name) == i && bifang_is_excluded(set, m->name, name))
+		{
+			causes = add_cause(causes, "stale",
+							   psprintf("the mirror keeps the excluded column \"%s\"", name),
+							   "Drop the mirror, or its column." OR_ACKNOWLEDGE);
+			((BifangCause *) llast(causes))->attnum = i;
+		}
 	return causes;
 }
 
@@ -161,7 +227,7 @@ add_taken_names(List *causes, const BifangMirror *m, const BfSourceShape *shape)
 				causes, "stale",
 				psprintf("another table has taken the former name \"%s\" of the mirror's source",
 						 former),
-				"Create the mirror again for that table, or call bifang.acknowledge().");
+				"Create the mirror again for that table." OR_ACKNOWLEDGE);
 		else if (strcmp(present, THE_TABLE) == 0 && is_table_name_taken(m, former))
 			causes = add_views(
 				causes, m, 0, psprintf("whose former name \"%s\" another table has taken", former));
@@ -184,48 +250,89 @@ has_checks(Oid target)
 }
 
 static List *
-add_differences(List *causes, const BifangMirror *m, const BfSourceShape *shape)
+add_differences(List *causes, const BifangMirror *m)
 {
 	const BifangMirrorSet *set =
 		m->check.missing != NIL && OidIsValid(m->schema) ? bifang_set_of_schema(m->schema) : NULL;
-	const bool is_checked =
-		(m->check.differences > 0 || m->check.missing != NIL) && has_checks(m->target);
+	const List *missing = m->check.missing != NIL && has_checks(m->target) ? m->check.missing : NIL;
 
-	if (is_checked && m->check.differences > 0)
+	if (m->check.differences > 0)
 		causes =
 			add_cause(causes, "differs",
 					  psprintf("the mirror differs from its source in " INT64_FORMAT " of its rows",
 							   m->check.differences),
 					  "bifang.verify_mirror() lists them, and bifang.reload_mirror() copies "
-					  "the source again.");
-	if (shape->has_heirs)
-		causes = add_cause(causes, "differs",
-						   "the mirror lacks the rows of the tables that inherit from its source",
-						   "Mirror those tables too, and call bifang.acknowledge().");
-	bifang_foreach (String, name, is_checked ? m->check.missing : NIL)
+					  "the source again." OR_ACKNOWLEDGE);
+	bifang_foreach (String, name, missing)
 		if (set == NULL || !bifang_is_excluded(set, m->name, strVal(name)))
 			causes =
 				add_cause(causes, "differs",
 						  psprintf("the mirror lacks column \"%s\" of its source", strVal(name)),
-						  "Exclude the column, or call bifang.acknowledge().");
+						  "Exclude the column." OR_ACKNOWLEDGE);
 	return causes;
 }
 
-/* Returns BifangMirrorAlert *, also the acknowledged ones. */
+/* The worker records a single mirror's error as that of a job. The view bifang.mirrors agrees. */
+static bool
+is_stopped(const BifangMirror *m)
+{
+	const BifangWork *ingest = NULL;
+	BifangLakeTable row;
+	BifangOptions o;
+
+	if (OidIsValid(m->schema))
+		return m->trouble.is_lasting;
+	if (bifang_binding_options(m->target, &o) && bifang_find_named(&o, &row))
+		ingest = bifang_catalog_work_of(row.id, "ingest", NULL);
+	return ingest != NULL && ingest->failures > 0 && ingest->ended_at != 0 &&
+		   ingest->started_at > bifang_mirror_progress(m->target).applied_at;
+}
+
+/* These causes are routine, or have the alert stopped. */
+static List *
+add_delays(List *causes, const BifangMirror *m)
+{
+	BifangCause *cause;
+
+	if (!bifang_mirror_has_ended(m) && is_stopped(m))
+		causes = add_cause(causes, NULL, "an error has stopped the mirror",
+						   "Remove the cause that the view bifang.mirrors shows." OR_ACKNOWLEDGE);
+	if (!bifang_mirror_is_incomplete(m))
+		return causes;
+	cause = new_cause(
+		NULL, "the mirror lacks rows that it has not copied yet",
+		"Try again when the view bifang.mirrors shows the state following." OR_ACKNOWLEDGE);
+	cause->passes = !bifang_mirror_has_ended(m);
+	return lappend(causes, cause);
+}
+
+static bool
+has_heirs(const BifangMirror *m)
+{
+	return m->has.stored != 0 &&
+		   bifang_shape_member(DatumGetJsonbP(m->has.stored), "has_heirs") != NULL;
+}
+
+/* Returns BifangCause *, also the acknowledged ones. Each query runs this, so the source's shape is
+ * parsed only after a rename. */
 static List *
 causes_of(BifangMirror *m)
 {
-	const BfSourceShape *shape = bifang_mirror_shape(m);
-	List *causes = NIL;
+	List *causes = add_delays(NIL, m);
 
-	if (m->state == BIFANG_MIRROR_DROPPED || m->state == BIFANG_MIRROR_LEFT_OUT)
-		return add_views(NIL, m, 0, "which follows no table");
-	if (shape == NULL)
-		return NIL;
-	causes = add_differences(causes, m, shape);
-	if (!m->has.by_names)
-		causes = add_columns_without_source(causes, m, shape);
-	return add_taken_names(causes, m, shape);
+	bifang_foreach (String, fault, m->faults)
+		causes = add_cause(causes, "differs", psprintf("the mirror %s", strVal(fault)),
+						   "Older snapshots of the mirror have its former rows." OR_ACKNOWLEDGE);
+	if (has_heirs(m))
+		causes = add_cause(causes, "differs",
+						   "the mirror lacks the rows of the tables that inherit from its source",
+						   "Mirror those tables too." OR_ACKNOWLEDGE);
+	if (bifang_mirror_has_ended(m))
+		return add_views(add_excluded_columns(causes, m), m, 0, "which follows no table");
+	causes = add_stale_views(add_differences(causes, m), m);
+	if (m->has.targets != NIL && !m->has.by_names)
+		causes = add_columns_without_source(causes, m);
+	return m->former_names != NIL ? add_taken_names(causes, m, bifang_mirror_shape(m)) : causes;
 }
 
 static List *
@@ -233,12 +340,48 @@ messages_of(const List *causes)
 {
 	List *messages = NIL;
 
-	bifang_foreach (const BifangMirrorAlert, cause, causes)
-		messages = lappend(messages, makeString(pstrdup(cause->message)));
+	bifang_foreach (const BifangCause, cause, causes)
+		messages = lappend(messages, makeString(pstrdup(cause->alert.message)));
 	return messages;
 }
 
-/* ---- alerts ---- */
+/* ---- acknowledgements ---- */
+
+#define OWN_POSITION "the mirror has a position of its own"
+
+static bool
+is_acknowledged(const BifangMirror *m, const char *message)
+{
+	return list_member(m->acknowledged, makeString(pstrdup(message)));
+}
+
+/* The messages that the owner can acknowledge now. */
+static List *
+present_messages(BifangMirror *m)
+{
+	List *messages = messages_of(causes_of(m));
+
+	return !OidIsValid(m->schema) || m->state != BIFANG_MIRROR_FOLLOWING
+			   ? lappend(messages, makeString(OWN_POSITION))
+			   : messages;
+}
+
+bool
+bifang_position_is_acknowledged(const BifangMirror *m)
+{
+	return is_acknowledged(m, OWN_POSITION);
+}
+
+List *
+bifang_open_causes(BifangMirror *m)
+{
+	List *open = NIL;
+
+	bifang_foreach (BifangCause, cause, causes_of(m))
+		if (!is_acknowledged(m, cause->alert.message))
+			open = lappend(open, cause);
+	return open;
+}
 
 BifangMirrorAlert *
 bifang_mirror_alert(Oid target)
@@ -246,15 +389,11 @@ bifang_mirror_alert(Oid target)
 	BifangMirror *m = bifang_mirror_of(target);
 	BifangMirrorAlert *all = NULL;
 
-	bifang_foreach (BifangMirrorAlert, cause, m != NULL ? causes_of(m) : NIL)
-	{
-		if (list_member(m->acknowledged, makeString(pstrdup(cause->message))))
-			continue;
-		if (all == NULL)
-			all = cause;
-		else
-			all->message = psprintf("%s; %s", all->message, cause->message);
-	}
+	bifang_foreach (BifangCause, cause, m != NULL ? bifang_open_causes(m) : NIL)
+		if (cause->alert.name != NULL && all == NULL)
+			all = &cause->alert;
+		else if (cause->alert.name != NULL)
+			all->message = psprintf("%s; %s", all->message, cause->alert.message);
 	return all;
 }
 
@@ -264,14 +403,20 @@ bifang_alerts_forget_ended(BifangMirror *m)
 	const int before = list_length(m->acknowledged);
 
 	if (before > 0)
-		m->acknowledged = list_intersection(m->acknowledged, messages_of(causes_of(m)));
+		m->acknowledged = list_intersection(m->acknowledged, present_messages(m));
 	m->is_changed |= list_length(m->acknowledged) != before;
 }
 
+/* A single mirror always has its own position, so consent to another cause does not cover that. */
 int
 bifang_alerts_acknowledge(BifangMirror *m)
 {
-	m->acknowledged = messages_of(causes_of(m));
+	const int n = list_length(bifang_open_causes(m));
+	const bool covers_position =
+		OidIsValid(m->schema) || n == 0 || bifang_position_is_acknowledged(m);
+
+	m->faults = m->stale_views = NIL;
+	m->acknowledged = covers_position ? present_messages(m) : messages_of(causes_of(m));
 	m->is_changed = true;
-	return list_length(m->acknowledged);
+	return n;
 }

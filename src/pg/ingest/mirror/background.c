@@ -95,6 +95,14 @@ let_go(BifangFollower *f, bool after_error)
 	f->has_stream = false;
 }
 
+/* A migration of the source can make a few rounds in a row fail in this way. */
+static bool
+is_conflict(const ErrorData *error)
+{
+	return error->sqlerrcode == ERRCODE_LOCK_NOT_AVAILABLE ||
+		   ERRCODE_TO_CATEGORY(error->sqlerrcode) == ERRCODE_TRANSACTION_ROLLBACK;
+}
+
 /* Returns the milliseconds until the next round. */
 static int
 do_round(BifangFollower *f)
@@ -113,7 +121,8 @@ do_round(BifangFollower *f)
 						 (int) TimestampDifferenceMilliseconds(f->began, GetCurrentTimestamp());
 	}
 	bifang_run_disconnect(&f->run, true);
-	if (!bifang_set_is_locked(f->schema, BIFANG_SET_ALTER) && ++f->failures > 1)
+	if (!bifang_set_is_locked(f->schema, BIFANG_SET_ALTER) &&
+		++f->failures > (is_conflict(f->error) ? RETRY_DOUBLINGS_MAX : 1))
 		(void) f->transaction(store_error, f, "bifang: note an error");
 	return ROUND_MS << Min(f->failures - 1 + (f->failures == 0), RETRY_DOUBLINGS_MAX);
 }

@@ -7,7 +7,7 @@
  *   equal --a difference--> copied again, on probation --two checks pass--> equal
  *                                  \--a difference--> differs --a check passes, or a copy--> equal
  *
- * A mirror that takes writes or keeps rows differs at once, because a copy could destroy data.
+ * A mirror that keeps rows differs at once, because a copy could destroy data.
  */
 #include "pg/ingest/mirrors.h"
 
@@ -38,13 +38,12 @@
 #define PATIENCE_MS 5000
 
 #define REPAIR_MESSAGE "mirror \"%s\" differed from its source, and is copied again"
-#define REPAIR_HINT "Find out whether another engine or foreign table writes to its lake table."
+#define REPAIR_HINT "Find out whether another engine writes to its lake table."
 
 typedef struct Checking
 {
 	BifangMirrorComparison comparison;
 	int64 table_id;
-	bool takes_writes;
 	BifangMirrorCheck seen; /* the definition and the snapshot from before the comparison */
 	bool is_done;
 } Checking;
@@ -87,7 +86,7 @@ bifang_mirror_check_due(const BifangOptions *o, const BifangLakeTable *row)
 	const TimestampTz now = GetCurrentTimestamp();
 	TimestampTz due;
 
-	if (m == NULL || m->state == BIFANG_MIRROR_DROPPED || m->state == BIFANG_MIRROR_LEFT_OUT)
+	if (m == NULL || bifang_mirror_has_ended(m))
 		return DT_NOEND;
 	if (m->check.checked_at == 0 || m->check.checked_at > now)
 		return now;
@@ -114,7 +113,6 @@ look_at_lake(Checking *c)
 		due = bifang_mirror_check_due(&o, &row);
 	if (due != DT_NOEND)
 		head = bf_ice_ref(metadata_of(&row), BF_ICE_BRANCH_MAIN);
-	c->takes_writes = !o.read_only;
 	c->seen.snapshot = head != NULL ? head->id : -1;
 	c->seen.sequence = head != NULL ? head->sequence_number : 0;
 	bifang_become_again(before);
@@ -150,14 +148,13 @@ record(const Checking *c, BifangMirrorSet *set, BifangMirror *m, TimestampTz beg
 	m->check.rests_until = now + RESTS * Max(now - began, 0);
 	m->check.missing = c->comparison.missing;
 	m->check.probation = last.probation;
+	m->check.differences = c->comparison.n_differences;
 	if (c->comparison.n_differences == 0)
 	{
 		m->check.verified_at = began;
 		m->check.probation = Max(last.probation - 1, 0);
 	}
-	else if (last.probation > 0 || c->takes_writes || m->has.kept != NULL)
-		m->check.differences = c->comparison.n_differences;
-	else
+	else if (last.probation == 0 && m->has.kept == NULL)
 		repair(c, set, m);
 	bifang_alerts_forget_ended(m);
 	m->is_changed = true;
@@ -211,8 +208,7 @@ static bool
 only_postpones(const ErrorData *error)
 {
 	return error->sqlerrcode == ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE ||
-		   (bifang_error_is_transient(error) &&
-			error->sqlerrcode != ERRCODE_T_R_SERIALIZATION_FAILURE);
+		   bifang_error_is_transient(error);
 }
 
 bool

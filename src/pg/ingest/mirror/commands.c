@@ -33,6 +33,7 @@
 #include "pg/ingest/hooks.h"
 #include "pg/server/sql.h"
 #include "pg/ddl/options/alter.h"
+#include "pg/ingest/mirror/faults.h"
 #include "pg/ingest/mirror/target.h"
 #include "pg/server/attempt.h"
 #include "pg/server/dump_script.h"
@@ -146,10 +147,17 @@ alter_mirror(void *arg)
 {
 	const Altering *a = arg;
 	const BifangIdentitySwitch before = bifang_become_owner(a->target);
+	BifangMirrorSet *set;
 
 	bifang_capture_fix_settings();
+	bifang_faults_forget(0);
 	bifang_target_alter(&(BifangRun){0}, a->plan, a->target);
 	bifang_become_again(before);
+	set = bifang_faults_count() > 0 ? bifang_set_lock_of_mirror(a->target) : NULL;
+	if (set == NULL)
+		return;
+	bifang_faults_record(set);
+	bifang_set_store(set);
 }
 
 /* A column that cannot change, such as one under a materialized view, must not keep a schema. */

@@ -414,18 +414,6 @@ bifang_copies_make_large(BifangRun *r)
 	return true;
 }
 
-/* After such an error the copy can go on where it was. */
-static bool
-is_outage(const ErrorData *error)
-{
-	const int category = ERRCODE_TO_CATEGORY(error->sqlerrcode);
-
-	return category == ERRCODE_CONNECTION_EXCEPTION || category == ERRCODE_INSUFFICIENT_RESOURCES ||
-		   category == ERRCODE_SYSTEM_ERROR || category == ERRCODE_OPERATOR_INTERVENTION ||
-		   error->sqlerrcode == ERRCODE_LOCK_NOT_AVAILABLE ||
-		   error->sqlerrcode == ERRCODE_T_R_DEADLOCK_DETECTED;
-}
-
 void
 bifang_copies_cancel(const BifangMirrorSet *set)
 {
@@ -437,21 +425,21 @@ bifang_copies_cancel(const BifangMirrorSet *set)
 void
 bifang_copies_failed(BifangMirrorSet *set, Oid culprit, const ErrorData *error, TimestampTz began)
 {
-	bool resumes = is_outage(error);
+	bool resumes = bifang_error_is_outage(error);
 
 	bifang_foreach (BifangMirror, m, being_copied(set))
 	{
 		m->trouble.failures = Max(m->trouble.failures - 1, 0);
 		m->trouble.retry_at = 0;
 		m->is_changed = true;
-		if (m->source == culprit || !OidIsValid(culprit) || is_outage(error))
+		if (m->source == culprit || !OidIsValid(culprit) || bifang_error_is_outage(error))
 			bifang_failures_add(&m->trouble, error, began);
 		if (m->source == culprit && error->sqlerrcode == BIFANG_NEEDS_COPY)
 		{
 			m->restarts = BIFANG_COPY_RESTARTS_MAX;
 			m->trouble = (BifangFailures){0};
 		}
-		else if (m->source == culprit && !is_outage(error) &&
+		else if (m->source == culprit && !bifang_error_is_outage(error) &&
 				 ERRCODE_TO_CATEGORY(error->sqlerrcode) != ERRCODE_DATA_EXCEPTION)
 			m->restarts++;
 		resumes &= m->trouble.failures < FAILURES_TO_RESUME ||

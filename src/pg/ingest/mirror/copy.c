@@ -222,7 +222,7 @@ copy_all(BifangCopy *c, BifangMirror *m)
 	const Oid written = replace_definition(c);
 
 	write_rows(c, written, BIFANG_WRITING_COPY);
-	bifang_kept_rows_restore(c->run, kept, c->plan, written);
+	bifang_kept_rows_restore(c->run, kept, c->plan, c->target, written);
 	if (c->plan->needs_empty)
 		bifang_flush_own_rows(written);
 }
@@ -273,7 +273,6 @@ warn_of_omissions(void *copy)
 				 !bifang_is_excluded(c->run->set, c->mirror->name, at->name) &&
 				 !list_member(c->plan->left_out, makeString(pstrdup(at->name))))
 			bifang_exclude_warn(c->target, at);
-	bifang_warn_of_child_tables(c->target, NULL, shape);
 }
 
 static void
@@ -306,9 +305,6 @@ bifang_copy_rows(void *copy)
 	}
 	bifang_target_lock(c->run, list_make1_oid(c->target), RowExclusiveLock);
 	before = bifang_become_owner(c->target);
-	if (bifang_set_rules(c->run->set)->follows_schema && !m.has.by_names &&
-		bifang_mirror_shape(&m) != NULL && bifang_mirror_shape(&m)->relid != m.source)
-		bifang_mirror_warn_of_new_source(&m, m.name);
 	bifang_kept_rows_choose(&m);
 	c->plan = bifang_plan(c->run->set, &m, c->json);
 	if (is_whole(c))
@@ -338,7 +334,11 @@ bifang_copy_record(const BifangCopy *c, const BifangMirrorSet *set, BifangMirror
 {
 	const TimestampTz now = GetCurrentTimestamp();
 
+	if (!OidIsValid(m->target))
+		m->ahead = lappend_oid(m->ahead, c->target);
 	m->target = c->target;
+	m->has_new_rows = true;
+	m->has.is_incomplete &= m->has.pending != NIL;
 	bifang_mirror_set_state(set, m, BIFANG_MIRROR_WAITING);
 	bifang_writers_note_types(c->run, m, c->plan->shape);
 	bifang_alerts_note_renames(m, c->plan->shape);
@@ -351,11 +351,11 @@ bifang_copy_record(const BifangCopy *c, const BifangMirrorSet *set, BifangMirror
 	m->has.left_out = list_union(c->plan->left_out, m->has.left_out);
 	m->has.kept = c->plan->kept;
 	m->has.fields = c->plan->fields;
-	bifang_alerts_forget_ended(m);
 	m->has.pending = NIL;
 	m->has.copied_under = c->snapshot;
 	m->has.copied = c->leaves;
 	m->trouble = (BifangFailures){.retry_at = now + COPY_PAUSES * (now - c->began)};
+	bifang_alerts_forget_ended(m);
 	m->n_copies++;
 	m->restarts = 0;
 	m->is_changed = true;

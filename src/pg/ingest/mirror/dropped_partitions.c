@@ -15,6 +15,7 @@
 #include "mirror/labels.h"
 #include "pg/dml/apply/writer.h"
 #include "pg/ingest/mirror/equal_rows.h"
+#include "pg/ingest/mirror/faults.h"
 #include "pg/ingest/mirror/internal.h"
 #include "pg/maintain/lag.h"
 #include "pg/server/sql.h"
@@ -68,8 +69,7 @@ void
 bifang_kept_rows_warn(Oid target)
 {
 	if (bifang_mirror_keeps_rows(target))
-		ereport(WARNING, (errmsg("mirror \"%s\" may lack the last changes of a dropped partition",
-								 get_rel_name(target))));
+		bifang_fault_note(target, "may lack the last changes of a dropped partition");
 }
 
 /* Values are kept as text, which the column's new type may read. */
@@ -118,10 +118,7 @@ keep_dropped_since(BifangMirror *m, BifangPlan *p)
 		const char *condition = is_gone ? bifang_bounds_of(old, leaf, m->target) : NULL;
 
 		if (is_gone && condition == NULL)
-			ereport(WARNING, (errmsg("mirror \"%s\" loses the rows of partition %s",
-									 get_rel_name(m->target), leaf->name),
-							  errhint("Its bounds do not tell them from other rows. Older "
-									  "snapshots of the mirror have them until they expire.")));
+			bifang_fault_note(m->target, psprintf("loses the rows of partition %s", leaf->name));
 		if (condition != NULL && m->has.by_names)
 			condition = bifang_bounds_renumber(condition, old, p->shape);
 		if (condition != NULL)
@@ -147,11 +144,7 @@ bifang_warn_of_shared_bounds(Oid target, const BifangPlan *p, const List *leaves
 	const bool found = has_rows(target, p->shape, shared);
 
 	if (found)
-		ereport(WARNING,
-				(errmsg("mirror \"%s\" may keep rows that its source has removed",
-						get_rel_name(target)),
-				 errhint("A copy keeps all rows within the bounds of dropped partitions, also "
-						 "those that came from another partition, such as the default one.")));
+		bifang_fault_note(target, "may keep rows that its source has removed");
 	return found;
 }
 
@@ -182,16 +175,21 @@ check_inner_labels(Oid target, const BifangPlan *p, const BfSourceColumn *old,
 	const char *reused = bf_labels_former_name(old, now, true);
 	const char *name = reused != NULL ? reused : bf_labels_former_name(old, now, false);
 
-	if (name != NULL &&
-		has_rows(target, p->shape, psprintf(BF_KEPT_WITH_VALUE, p->kept, now->attnum)))
+	if (name == NULL ||
+		!has_rows(target, p->shape, psprintf(BF_KEPT_WITH_VALUE, p->kept, now->attnum)))
+		return;
+	if (reused != NULL)
 		ereport(
-			reused != NULL ? ERROR : WARNING,
+			ERROR,
 			(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 			 errmsg("cannot rename label \"%s\" within column \"%s\" in the kept rows of mirror "
 					"\"%s\"",
 					name, now->name, get_rel_name(target)),
 			 errhint("Copy the rows of dropped partitions out of the mirror, and set its option "
 					 "dropped_partitions to 'delete'.")));
+	bifang_fault_note(target,
+					  psprintf("has the former label \"%s\" within column \"%s\" of its kept rows",
+							   name, now->name));
 }
 
 /* RENAME VALUE itself has changed the rows of a single mirror, unless their column is text. */
@@ -250,13 +248,9 @@ bifang_kept_rows_take(BifangMirror *m, BifangPlan *p)
 	bifang_foreach (const BifangPlannedColumn, c, p->columns)
 		if (c->is_retyped && bifang_type_family(get_atttype(m->target, c->attnum)) !=
 								 bifang_type_family(c->type.typid))
-			ereport(
-				WARNING,
-				(errmsg("the kept rows of mirror \"%s\" get the new type of column \"%s\" from "
-						"their text",
-						get_rel_name(m->target), c->name),
-				 errhint(
-					 "The USING clause and the time zone of the migration do not reach them.")));
+			bifang_fault_note(m->target, psprintf("has converted column \"%s\" of its kept rows "
+												  "from their text, without the USING clause",
+												  c->name));
 	/* Then a leaf with the OID of a kept one is another table. */
 	for (int i = 0; seems_restored(m, p->shape) && i < p->shape->n_leaves; i++)
 		p->kept = BIFANG_TEXT(bf_kept_reattach, p->kept, p->shape->leaves[i].relid, "false");
@@ -337,7 +331,8 @@ restore(void *arg)
 }
 
 void
-bifang_kept_rows_restore(const BifangRun *r, BifangInbox *rows, const BifangPlan *p, Oid relid)
+bifang_kept_rows_restore(const BifangRun *r, BifangInbox *rows, const BifangPlan *p, Oid target,
+						 Oid relid)
 {
 	Restoring restoring = {r, rows, p, relid, BIFANG_WRITING_COPY};
 	ErrorData *error = rows != NULL ? bifang_attempt(restore, &restoring) : NULL;
@@ -346,10 +341,7 @@ bifang_kept_rows_restore(const BifangRun *r, BifangInbox *rows, const BifangPlan
 	{
 		/* The source has not checked the kept rows against a new key, or a key of another type. */
 		if (p->needs_empty)
-			ereport(WARNING,
-					(errmsg("the mirror of table \"%s\" loses kept rows with equal keys",
-							p->shape->name),
-					 errhint("Older snapshots of the mirror have them until they expire.")));
+			bifang_fault_note(target, "loses kept rows with equal keys");
 		restoring.how = BIFANG_WRITING_MISSING;
 		error = bifang_attempt(restore, &restoring);
 	}

@@ -232,35 +232,13 @@ rename_labels(Oid typid, const BfSourceColumn *c)
 	note_labels(typid, c);
 	bifang_foreach (const ObjectAddress, column,
 					any ? bifang_columns_of_type(typid, is_other_table) : NIL)
-		ereport(WARNING,
-				(errmsg("foreign table \"%s\" keeps the former name of a label of %s",
-						get_rel_name(column->objectId), format_type_be(typid)),
-				 errhint("Its views have the new name, so give its rows or files that name too.")));
+		ereport(ERROR,
+				(errcode(ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST),
+				 errmsg("cannot rename a label of %s, because foreign table \"%s\" uses that type",
+						format_type_be(typid), get_rel_name(column->objectId)),
+				 errdetail("Its rows would keep the former name."),
+				 errhint("Change the type of its column to text.")));
 	return any;
-}
-
-/* Nothing ties the labels of a replaced or restored enum to the former ones. One that is missing
- * may have been renamed. After a restore, a new one or another order may hide that. */
-static void
-warn_of_other_labels(Oid typid, const BfSourceColumn *c, bool is_restored)
-{
-	if (bf_labels_are_missing(GetComment(typid, TypeRelationId, 0), c) ||
-		(is_restored && fit_of(typid, c->own_type.labels) != FIT_ALL))
-		ereport(WARNING,
-				(errmsg("the source's new enum \"%s\" has other labels than the former one",
-						c->own_type.name),
-				 errhint("If a label was renamed, views and kept rows have its former name.")));
-}
-
-static void
-warn_of_lost_comment(Oid typid, Oid owner)
-{
-	if (type_is_enum(typid) && !bifang_enum_is_copy(typid, owner) &&
-		bifang_columns_of_type(typid, bifang_is_mirror) != NIL)
-		ereport(WARNING,
-				(errmsg("mirrors leave enum %s, which lacks the comment or the owner of a copy",
-						format_type_be(typid)),
-				 errhint("The mirrors of dropped tables keep it, and get no renamed labels.")));
 }
 
 /* Each label goes before the next one, which exists by then. */
@@ -312,19 +290,15 @@ renamed_copy(const BifangMirrorSet *set, const BfSourceColumn *c, Oid had)
 		return had;
 	bifang_foreach (const FormData_pg_depend, d,
 					bifang_system_dependents(NamespaceRelationId, set->schema))
-	{
-		if (d->classid != TypeRelationId || !is_copy_of(set, d->objid, c))
-			continue;
-		if (bf_labels_keep_a_name(GetComment(d->objid, TypeRelationId, 0), c) &&
+		if (d->classid == TypeRelationId && is_copy_of(set, d->objid, c) &&
+			bf_labels_keep_a_name(GetComment(d->objid, TypeRelationId, 0), c) &&
 			fit_of(d->objid, c->own_type.labels) != FIT_NONE)
 			return d->objid;
-		warn_of_other_labels(d->objid, c, true);
-	}
 	return InvalidOid;
 }
 
 bool
-bifang_enum_provide(const BifangMirrorSet *set, const BfSourceColumn *c, Oid had, bool is_restored)
+bifang_enum_provide(const BifangMirrorSet *set, const BfSourceColumn *c, Oid had)
 {
 	const BfSourceType *type = &c->own_type;
 	const char *name = name_of_copy(set, type);
@@ -338,13 +312,10 @@ bifang_enum_provide(const BifangMirrorSet *set, const BfSourceColumn *c, Oid had
 		if (strcmp(GetComment(typid, TypeRelationId, 0), BIFANG_TEXT(bf_labels_comment, c)) == 0 &&
 			fit_of(typid, type->labels) == FIT_ALL)
 			return false;
-		if (!is_copy_of(set, typid, c))
-			warn_of_other_labels(typid, c, is_restored);
 		has_renamed = bifang_enum_follow(set, typid, c);
 	}
 	if (fit_of(typid, type->labels) != FIT_ALL)
 	{
-		warn_of_lost_comment(type_named(set->schema, type->name), set->owner);
 		bifang_enum_make_room(set->schema, name);
 		(void) bifang_capture_execute(BIFANG_TEXT(
 			bf_labels_create_sql, quote_qualified_identifier(get_namespace_name(set->schema), name),

@@ -2,9 +2,11 @@
  * pg/ingest/mirror/exclude.c: the patterns of bifang.mirror_schema()'s argument exclude.
  *
  * A pattern is a table's name, or that and a column's, written as in SQL. A * is any text.
+ * With IF EXISTS after it, a pattern may be for a table or column that the source will get later.
  */
 #include "pg/ingest/mirror/internal.h"
 
+#include "utils/builtins.h"
 #include "utils/lsyscache.h"
 #include "utils/varlena.h"
 
@@ -12,13 +14,24 @@
 #include "pg/ingest/capture/shape.h"
 #include "pg/server/lists.h"
 
+#define IF_EXISTS " IF EXISTS"
+
+static Size
+length_of_names(const char *pattern)
+{
+	const Size all = strlen(pattern);
+	const Size names = all - Min(all, strlen(IF_EXISTS));
+
+	return pg_strcasecmp(pattern + names, IF_EXISTS) == 0 ? names : all;
+}
+
 static List *
 names_of(const char *pattern)
 {
 	List *names;
 
-	if (!SplitIdentifierString(pstrdup(pattern), '.', &names) || names == NIL ||
-		list_length(names) > 2)
+	if (!SplitIdentifierString(pnstrdup(pattern, length_of_names(pattern)), '.', &names) ||
+		names == NIL || list_length(names) > 2)
 		ereport(ERROR,
 				(errcode(ERRCODE_INVALID_PARAMETER_VALUE),
 				 errmsg("invalid pattern \"%s\"", pattern),
@@ -50,49 +63,52 @@ bifang_is_excluded(const BifangMirrorSet *set, const char *table, const char *co
 	return patterns_match(set->asked.exclude, table, column);
 }
 
-static bool
-excludes_any(const List *names, const BifangSourceTables *tables)
-{
-	bifang_foreach (const BifangSourceTable, t, tables->all)
-	{
-		const BfSourceShape *shape;
+/* The name of a table and that of a column in turn, also of those that the source does not send.
+ * Its argument is the schema. */
+#define SOURCE_NAMES_SQL                                                              \
+	"SELECT unnest(ARRAY[relname, coalesce(attname, '')]::text[]) FROM pg_class c"    \
+	" LEFT JOIN pg_attribute ON attrelid = c.oid AND attnum > 0 AND NOT attisdropped" \
+	" WHERE relnamespace = (SELECT oid FROM pg_namespace WHERE nspname = %s)"         \
+	" AND relkind IN ('r', 'p') AND NOT relispartition"
 
-		if (excludes(names, t->name, NULL))
+static bool
+excludes_any(const List *names, const List *source_names)
+{
+	for (int i = 0; i + 1 < list_length(source_names); i += 2)
+	{
+		const char *table = strVal(list_nth(source_names, i));
+
+		if (excludes(names, table, NULL) ||
+			excludes(names, table, strVal(list_nth(source_names, i + 1))))
 			return true;
-		shape = bf_wildcard_match(linitial(names), t->name) ? bifang_shape_parse(t->json) : NULL;
-		for (int i = 0; shape != NULL && i < shape->n_columns; i++)
-			if (excludes(names, t->name, shape->columns[i].name))
-				return true;
 	}
 	return false;
 }
 
+/* The table or column of an earlier pattern may have been renamed or dropped since. */
 void
-bifang_exclude_check(const BifangMirrorSet *set, const BifangSourceTables *tables)
+bifang_exclude_check(const BifangMirrorSet *set, BifangUpstream *u)
 {
-	bifang_foreach (String, pattern, set->asked.exclude)
-		if (!excludes_any(names_of(strVal(pattern)), tables))
-			ereport(WARNING, (errmsg("pattern \"%s\" matches no table or column of schema \"%s\"",
-									 strVal(pattern), set->asked.source_schema),
-							  errhint("Write 'table' or 'table.column', without the schema. Put a "
-									  "name with capitals in double quotes.")));
-}
+	const char *sql = psprintf(SOURCE_NAMES_SQL, quote_literal_cstr(set->asked.source_schema));
+	const List *source_names =
+		set->asked.newly_excluded != NIL ? u->calls->query(u, sql, false) : NIL;
 
-void
-bifang_exclude_check_ended(const BifangMirrorSet *set, const BifangMirror *m)
-{
-	const bool has_ended =
-		m->ends || m->state == BIFANG_MIRROR_DROPPED || m->state == BIFANG_MIRROR_LEFT_OUT;
-	const char *name;
+	bifang_foreach (String, element, set->asked.newly_excluded)
+	{
+		const char *pattern = strVal(element);
 
-	for (AttrNumber i = 1; has_ended && (name = get_attname(m->target, i, true)) != NULL; i++)
-		if (get_attnum(m->target, name) == i && bifang_is_excluded(set, m->name, name))
-			ereport(
-				WARNING,
-				(errmsg(
-					 "mirror \"%s\" keeps the excluded column \"%s\", because it follows no table",
-					 get_rel_name(m->target), name),
-				 errhint("Drop the mirror, or its column.")));
+		if (!excludes_any(names_of(pattern), source_names) &&
+			length_of_names(pattern) == strlen(pattern))
+			ereport(ERROR,
+					(errcode(ERRCODE_UNDEFINED_OBJECT),
+					 errmsg("pattern \"%s\" matches no table or column of schema \"%s\"", pattern,
+							set->asked.source_schema),
+					 errdetail("With a misspelled pattern, the values would be mirrored."),
+					 errhint("Write 'table' or 'table.column', without the schema. Put a name with "
+							 "capitals in double quotes. For a later table or column, write "
+							 "'%s" IF_EXISTS "'.",
+							 pattern)));
+	}
 }
 
 void

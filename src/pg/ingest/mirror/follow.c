@@ -16,6 +16,7 @@
 #include "pg/ingest/mirror/cast.h"
 #include "pg/ingest/mirror/dropped_partitions.h"
 #include "pg/ingest/mirror/equal_rows.h"
+#include "pg/ingest/mirror/faults.h"
 #include "pg/ingest/mirror/partitions.h"
 #include "pg/maintain/lag.h"
 #include "pg/maintain/optimize/optimize.h"
@@ -164,6 +165,11 @@ follow(void *arg)
 		bifang_become_again(before);
 		return;
 	}
+	/* Its source is gone, so no catalog tells of a TRUNCATE between its last changes. */
+	if (f->mirror->ends && (r->upstream->hides_truncate || old->hides_truncate) &&
+		bifang_held_exist(f->mirror, r->upstream->inbox))
+		bifang_fault_note(f->mirror->target,
+						  "may have rows that its source had removed before it was dropped");
 	bifang_partitions_follow(r, f->mirror, f->plan, &f->leaves);
 	counted.leaves = f->leaves.counted;
 	written = alter(f);
@@ -186,6 +192,20 @@ follow(void *arg)
 /* ---- what becomes of the mirror ---- */
 
 static void
+note_new_rows(const Following *f)
+{
+	BifangMirror *m = f->mirror;
+	const BifangUpstream *u = f->run->upstream;
+	const bool is_reshaped =
+		m->has.copied_under != NIL || !equal(m->leaves, bifang_shape_leaf_oids(f->plan->shape));
+
+	if (!is_reshaped && f->replay.n_changes == 0)
+		return;
+	m->has_new_rows = true;
+	m->changed_lsn = is_reshaped ? u->reached : u->changed_lsn;
+}
+
+static void
 record(const Following *f)
 {
 	BifangMirror *m = f->mirror;
@@ -201,6 +221,7 @@ record(const Following *f)
 	}
 	else if (f->leaves.pending == NIL)
 		m->trouble = (BifangFailures){.retry_at = m->trouble.retry_at};
+	note_new_rows(f);
 	bifang_writers_note_types(f->run, m, f->plan->shape);
 	bifang_alerts_note_renames(m, f->plan->shape);
 	bifang_mirror_set_shape(m, f->plan->shape);
@@ -257,39 +278,6 @@ record_failure(Following *f, const ErrorData *error)
 		bifang_mirror_set_state(f->run->set, m, BIFANG_MIRROR_OUTDATED);
 }
 
-/* Its source is gone, so no copy can mend the mirror, and no catalog tells of its last DDL. */
-static void
-warn_of_last_changes(void *arg)
-{
-	const Following *f = arg;
-	const char *name = get_rel_name(f->mirror->target);
-	const BfSourceShape *shape = bifang_mirror_shape(f->mirror);
-
-	if (bifang_mirror_lacks_rows(f->mirror) || f->mirror->state == BIFANG_MIRROR_LEFT_OUT)
-		ereport(WARNING,
-				(errmsg("mirror \"%s\" lacks the last changes of its dropped source", name),
-				 errhint("It shows an earlier state, such as the one before a TRUNCATE.")));
-	else if (f->run->upstream->hides_truncate || (shape != NULL && shape->hides_truncate))
-		ereport(
-			WARNING,
-			(errmsg("mirror \"%s\" may have rows that its source had removed before it was dropped",
-					name),
-			 errhint("That is so after a TRUNCATE that the publication leaves out.")));
-	bifang_exclude_check_ended(f->run->set, f->mirror);
-	ereport(WARNING, (errmsg("mirror \"%s\" lost its source", name),
-					  errhint("Until a table takes that name again, the mirror does not show a "
-							  "change of types or partitions that came just before.")));
-}
-
-void
-bifang_follow_end(BifangRun *r, BifangMirror *m)
-{
-	Following f = {r, m};
-
-	(void) bifang_mirror_attempt(r, m->target, warn_of_last_changes, &f);
-	bifang_mirror_set_state(r->set, m, BIFANG_MIRROR_DROPPED);
-}
-
 static const ErrorData *
 attempt(Following *f, bool is_wary)
 {
@@ -324,7 +312,7 @@ bifang_follow_source(BifangRun *r, BifangMirror *m)
 		record(f);
 	MemoryContextDelete(f->cxt);
 	if (m->ends && m->state != BIFANG_MIRROR_WAITING)
-		bifang_follow_end(r, m);
+		bifang_mirror_set_state(r->set, m, BIFANG_MIRROR_DROPPED);
 }
 
 /* An error fails the round. The next one defers nothing, so there it stops only its own mirror. */

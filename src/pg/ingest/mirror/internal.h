@@ -121,6 +121,8 @@ extern void bifang_round_note_failure(const BifangRun *r, BifangMirror *m, const
 									  TimestampTz began);
 /* True if the error is transient: a lock timeout, a transaction conflict or a lost connection. */
 extern bool bifang_error_is_transient(const ErrorData *error);
+/* True if the error is of a server, a store or a lock, so that a copy can go on where it was. */
+extern bool bifang_error_is_outage(const ErrorData *error);
 /*
  * Counts a failure, and sets the time of the next attempt. Pass a NULL `error` when work begins, so
  * that it counts as failed until it has ended.
@@ -179,10 +181,8 @@ extern void bifang_set_migrate(BifangMirrorSet *set);
 
 /* True if an exclude pattern matches the column, or the whole table if `column` is NULL. */
 extern bool bifang_is_excluded(const BifangMirrorSet *set, const char *table, const char *column);
-/* Checks the exclude patterns: raises if one is malformed, and warns if one matches nothing. */
-extern void bifang_exclude_check(const BifangMirrorSet *set, const BifangSourceTables *tables);
-/* Warns if a mirror that has stopped following its source still has excluded columns. */
-extern void bifang_exclude_check_ended(const BifangMirrorSet *set, const BifangMirror *m);
+/* Checks the exclude patterns: raises if one is malformed, or is new and matches nothing. */
+extern void bifang_exclude_check(const BifangMirrorSet *set, BifangUpstream *u);
 /*
  * Warns that a new column is left out, although no pattern names it, because other columns of its
  * table are excluded.
@@ -205,8 +205,6 @@ extern void bifang_exclude_admit(const BifangMirrorSet *set, BifangMirror *m);
 
 /* Applies the mirror's changes. If it cannot, it stores them for later or asks for a new copy. */
 extern void bifang_follow_source(BifangRun *r, BifangMirror *m);
-/* Moves a mirror whose source is gone to the state DROPPED. */
-extern void bifang_follow_end(BifangRun *r, BifangMirror *m);
 /* Alters the foreign tables in r->deferred, which waited until all mirrors had their changes. */
 extern void bifang_follow_finish(BifangRun *r);
 
@@ -334,7 +332,7 @@ extern bool bifang_writers_need_commit(const BifangRun *r, BifangMirror *m);
  * new partition still awaits its copy.
  */
 extern void bifang_kept_rows_choose(BifangMirror *m);
-/* Warns that changes of a dropped partition may be missing, if the mirror keeps such rows. */
+/* Notes that changes of a dropped partition may be missing, if the mirror keeps such rows. */
 extern void bifang_kept_rows_warn(Oid target);
 extern bool bifang_mirror_keeps_rows(Oid target);
 /*
@@ -351,10 +349,10 @@ extern BifangInbox *bifang_kept_rows_take(BifangMirror *m, BifangPlan *p);
 extern void bifang_kept_rows_admit(BifangPlan *p, Oid target, Oid leaf);
 /*
  * Writes the saved rows of dropped partitions back after a copy. A row is left out if the source
- * has its key, or without a key an equal row.
+ * has its key, or without a key an equal row. `relid` is the mirror `target`, or its shadow table.
  */
-extern void
-bifang_kept_rows_restore(const BifangRun *r, BifangInbox *rows, const BifangPlan *p, Oid relid);
+extern void bifang_kept_rows_restore(const BifangRun *r, BifangInbox *rows, const BifangPlan *p,
+									 Oid target, Oid relid);
 
 /* Substitutes for values that the lake cannot hold. See limits.c. */
 typedef struct BifangValueLimits BifangValueLimits;
@@ -382,8 +380,8 @@ extern List *bifang_views_detach(const List *views);
  * Restores the views that bifang_views_detach() has detached. `retyped` has two OIDs for each
  * changed column: its former type and its new type.
  */
-extern void bifang_views_attach(const List *views, const List *definitions, const List *retyped,
-								const BifangPlan *p);
+extern void bifang_views_attach(Oid relid, const List *views, const List *definitions,
+								const List *retyped, const BifangPlan *p);
 /* Returns the views, also materialized ones, that name the column, or with 0 the table. */
 extern List *bifang_views_using(Oid relid, AttrNumber attnum);
 /* True if other objects depend on the column, so that DROP COLUMN would need CASCADE. */
@@ -434,8 +432,7 @@ extern Oid bifang_enum_find(const BifangMirrorSet *set, const BfSourceType *type
  * Creates or updates the schema's copy of the column's enum. `had` is the local type used so far,
  * or InvalidOid. Returns whether a label was renamed.
  */
-extern bool
-bifang_enum_provide(const BifangMirrorSet *set, const BfSourceColumn *c, Oid had, bool is_restored);
+extern bool bifang_enum_provide(const BifangMirrorSet *set, const BfSourceColumn *c, Oid had);
 /* True if the source has passed the name of one of the table's enum labels to another label. */
 extern bool bifang_labels_are_reused(const BifangRun *r, const BfSourceShape *shape);
 extern void bifang_enum_rename_label(Oid typid, const char *from, const char *to);

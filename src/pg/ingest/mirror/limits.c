@@ -28,14 +28,12 @@ struct BifangValueLimits
 	BfType stored; /* likewise */
 	int64 tick;	   /* the microseconds between two of its times */
 	int n_dims;	   /* 0: it is no array */
-	Oid relid;
-	AttrNumber attnum;
 };
 
 BifangValueLimits *
 bifang_value_limits(Form_pg_attribute att, BfBadValues how)
 {
-	BifangValueLimits l = {how, .tick = 1, .relid = att->attrelid, .attnum = att->attnum};
+	BifangValueLimits l = {how, .tick = 1};
 	int32 typmod = att->atttypmod;
 	BfField *field = bifang_fields_new(1);
 
@@ -83,7 +81,6 @@ exceeds(const BifangValueLimits *l, Datum *value, bool *isnull)
 static Datum
 map_array(const BifangValueLimits *l, Datum value, bool *isnull)
 {
-	static List *told = NIL;
 	ArrayType *array = DatumGetArrayTypeP(value);
 	bool is_mapped = false;
 	Datum *elements;
@@ -96,10 +93,6 @@ map_array(const BifangValueLimits *l, Datum value, bool *isnull)
 	*isnull = ARR_NDIM(array) != 0 && ARR_NDIM(array) != l->n_dims;
 	for (int i = 0; i < ARR_NDIM(array); i++)
 		*isnull |= ARR_LBOUND(array)[i] != 1;
-	if (*isnull && bifang_is_first_time(&told, l->relid))
-		ereport(WARNING, (errmsg("an array becomes NULL in column \"%s\" of a mirror",
-								 get_attname(l->relid, l->attnum, false)),
-						  errdetail("The column needs %d dimensions that begin at 1.", l->n_dims)));
 	if (*isnull)
 		return 0;
 	get_typlenbyvalalign(ARR_ELEMTYPE(array), &length, &by_value, &align);

@@ -377,6 +377,7 @@ bifang_members_take_over(BifangMirrorSet *set, const BifangSourceTable *t)
 	}
 	bifang_mirror_set_state(set, m, BIFANG_MIRROR_OUTDATED);
 	m->target = relid;
+	m->has.is_incomplete = true;
 	m->trouble = (BifangFailures){0};
 	m->is_changed = true;
 }

@@ -35,7 +35,7 @@ name_if_retyped(BifangMirror *m)
 {
 	const BfSourceShape *shape = get_rel_name(m->target) != NULL ? bifang_mirror_shape(m) : NULL;
 
-	if (shape == NULL || m->state == BIFANG_MIRROR_DROPPED || m->state == BIFANG_MIRROR_LEFT_OUT)
+	if (shape == NULL || bifang_mirror_has_ended(m))
 		return;
 	for (const BfSourceColumn *c = shape->columns; c < shape->columns + shape->n_columns; c++)
 		if (was_text(m, c))

@@ -15,23 +15,12 @@
 
 #include "pg/ingest/capture/shape.h"
 #include "pg/ingest/mirror/dropped_partitions.h"
+#include "pg/ingest/mirror/faults.h"
 #include "pg/ingest/mirror/replay.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 
 #define NO_BOUNDS "The rows of a partition cannot be told from the others."
-
-void
-bifang_warn_of_child_tables(Oid target, const BfSourceShape *old, const BfSourceShape *now)
-{
-	if (now->has_heirs && (old == NULL || !old->has_heirs))
-		ereport(
-			WARNING,
-			(errmsg("mirror \"%s\" lacks the rows of the tables that inherit from its source",
-					get_rel_name(target)),
-			 errhint(
-				 "Mirror those tables too, and combine the mirrors in a view with UNION ALL.")));
-}
 
 /* Returns whether the last changes of the leaves count. */
 static bool
@@ -53,11 +42,9 @@ drop_leaves(BifangMirror *m, BifangPlan *p, const List *dropped)
 		/* Without bounds, the mark alone tells that the mirror has rows of the leaf. */
 		p->kept = BIFANG_TEXT(bf_kept_add, p->kept, relid, condition != NULL ? condition : "false");
 		if (condition == NULL)
-			ereport(WARNING,
-					(errmsg("mirror \"%s\" keeps the rows of partition %s only until its next copy",
-							get_rel_name(m->target), leaf->name),
-					 errhint("Copy them into another table. Only lists, and ranges of numbers "
-							 "or times, can be told from other rows.")));
+			bifang_fault_note(
+				m->target,
+				psprintf("keeps the rows of partition %s only until its next copy", leaf->name));
 	}
 	return keeps;
 }
@@ -69,9 +56,8 @@ warn_of_detached(const BifangRun *r, const BifangMirror *m, const List *kept)
 {
 	bifang_foreach_oid (leaf, bifang_set_is_local(r->set) ? NIL : kept)
 		if (leaf != m->source && (m->held_bytes > 0 || bifang_inbox_has(r->upstream->inbox, leaf)))
-			ereport(WARNING, (errmsg("mirror \"%s\" may have changes that a partition got after it "
-									 "was detached",
-									 get_rel_name(m->target))));
+			bifang_fault_note(m->target,
+							  "may have changes that a partition got after it was detached");
 }
 
 /* Changes are applied leaf by leaf. A vague leaf may have taken over the keys of another one before
@@ -100,9 +86,8 @@ has_passing_leaf(const BifangRun *r, BifangMirror *m, const BfSourceShape *now)
 						   .run = r, .mirror = m, .old = bifang_mirror_shape(m), .now = now});
 
 	if (found && keeps)
-		ereport(WARNING, (errmsg("mirror \"%s\" lacks the rows of a partition that came and went "
-								 "before the mirror saw it",
-								 get_rel_name(m->target))));
+		bifang_fault_note(
+			m->target, "lacks the rows of a partition that came and went before the mirror saw it");
 	if (found && now->via_root)
 		r->upstream->calls->end_reading(r->upstream);
 	return found;
@@ -156,7 +141,6 @@ bifang_partitions_follow(const BifangRun *r, BifangMirror *m, BifangPlan *p, Bif
 	const List *copied_again = NIL;
 	const List *vague;
 
-	bifang_warn_of_child_tables(m->target, old, p->shape);
 	out->added = list_difference_oid(after, before);
 	out->is_wary |= has_passing_leaf(r, m, p->shape) && p->shape->via_root;
 	out->is_routed =

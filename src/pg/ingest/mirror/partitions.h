@@ -25,9 +25,6 @@ typedef struct BifangLeafChanges
 	const char *doubtful;
 } BifangLeafChanges;
 
-/* Warns if tables inherit from the source, unless some did in `old`, which may be NULL. */
-extern void
-bifang_warn_of_child_tables(Oid target, const BfSourceShape *old, const BfSourceShape *now);
 /* Deletes or keeps the rows of dropped partitions. Call it before the foreign table is altered, and
  * before any change: another leaf may have got rows within their bounds since. */
 extern void bifang_partitions_follow(const BifangRun *r, BifangMirror *m, BifangPlan *p,

@@ -20,6 +20,7 @@
 #include "mirror/renumber.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/ingest/capture/shape.h"
+#include "pg/ingest/mirror/faults.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/table/binding.h"
@@ -78,14 +79,8 @@ had_no_choice(const Planning *p, BifangColumnType had, const BfSourceColumn *old
 
 /* A dump and LIKE declare an array with one dimension, whatever it had. */
 static bool
-keeps_dimensions(const Planning *p, const BfSourceColumn *old, const BfSourceColumn *c)
+keeps_dimensions(const Planning *p, const BfSourceColumn *old)
 {
-	if (old != NULL && old->n_dims > 1 && p->old != p->stored)
-		ereport(WARNING, (errmsg("column \"%s\" of mirror \"%s\" keeps its dimensions, although "
-								 "its source declares one",
-								 c->name, get_rel_name(p->mirror->target)),
-						  errhint("If the arrays have one dimension now, drop the mirror, which is "
-								  "then made again.")));
 	return old != NULL && (old->n_dims == 1 || p->old != p->stored);
 }
 
@@ -121,10 +116,9 @@ plan_type(const Planning *p, BifangPlannedColumn *column)
 	{
 		if (p->old != NULL && has_new_source(former, c, had) &&
 			(had.typid != c->typid || had.typmod != c->typmod))
-			ereport(WARNING, (errmsg("column \"%s\" of mirror \"%s\" casts its new source to %s",
-									 column->name, get_rel_name(p->mirror->target),
-									 format_type_with_typemod(had.typid, had.typmod)),
-							  errhint("For another type, drop the column and add it again.")));
+			bifang_fault_note(p->mirror->target,
+							  psprintf("casts the new source of column \"%s\" to %s", column->name,
+									   format_type_with_typemod(had.typid, had.typmod)));
 		return;
 	}
 	/* The mirror's owner has declared the column with the source's type. */
@@ -133,7 +127,7 @@ plan_type(const Planning *p, BifangPlannedColumn *column)
 		return;
 	wanted = bifang_mirror_type(p->set, c, is_key, had.typid);
 	if (wanted.n_dims == 1 && had.n_dims > 1 && wanted.typid == had.typid &&
-		keeps_dimensions(p, old, c))
+		keeps_dimensions(p, old))
 		wanted.n_dims = had.n_dims;
 	wanted.is_literal |= p->keeps_definition && had.is_literal && had.typid == wanted.typid;
 	if (is_same_type(p, wanted, had) && !follows_collation(p, had, old, c))
@@ -259,9 +253,6 @@ target_by_name(const Planning *p, const char *name, int former)
 	if (column != NULL && column->attnum <= former &&
 		bf_shape_column_named(p->stored, column->name) == NULL)
 		return column->attnum;
-	ereport(WARNING, (errmsg("mirror \"%s\" no longer has a column for \"%s\"",
-							 get_rel_name(p->mirror->target), name),
-					  errhint("If you have renamed the column, give it that name again.")));
 	return TARGET_GONE;
 }
 
@@ -379,11 +370,10 @@ follow_old_columns(const Planning *p)
 			continue;
 		}
 		column->source = c;
-		if (p->old != p->stored && strcmp(old->name, c->name) != 0 &&
-			bifang_column_is_used(p->mirror->target, column->attnum))
-			ereport(WARNING, (errmsg("views of column \"%s\" of mirror \"%s\" now read \"%s\"",
-									 column->old_name, get_rel_name(p->mirror->target), c->name),
-							  errhint("If that is no rename of the column, change the views.")));
+		/* After a swap or a lost slot, a rename is only a guess. */
+		if (p->old != p->stored && strcmp(old->name, c->name) != 0)
+			bifang_foreach_oid (view, bifang_views_using(p->mirror->target, column->attnum))
+				bifang_fault_note_view(p->mirror->target, view);
 		if (strcmp(column->old_name, old->name) == 0)
 			column->name = c->name;
 	}
@@ -590,14 +580,6 @@ bifang_plan(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json)
 	{
 		if (column->source != NULL)
 			plan_type(&p, column);
-		else if (!column->is_dropped && !column->is_computed &&
-				 (p.old != NULL ? bf_shape_source_of(p.old, column->attnum) != NULL
-								: !p.keeps_definition))
-			ereport(
-				WARNING,
-				(errmsg("column \"%s\" of mirror \"%s\" is NULL, because it has no source any more",
-						column->name, get_rel_name(m->target)),
-				 errhint("Drop what depends on the column, and then the column.")));
 		else if (column->is_dropped && p.keeps_definition && p.is_partial)
 			ereport(WARNING, (errmsg("mirror \"%s\" loses column \"%s\", and gets no new columns",
 									 get_rel_name(m->target), column->name),

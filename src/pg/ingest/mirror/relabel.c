@@ -25,6 +25,7 @@
 #include "pg/ddl/columns/types_used.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/dml/apply/writer.h"
+#include "pg/dml/constraints/unchecked.h"
 #include "pg/ingest/capture/shape.h"
 #include "pg/maintain/amend.h"
 #include "pg/maintain/lag.h"
@@ -115,6 +116,21 @@ write_rows(Relation rel, Tuplestorestate *rows)
 	bifang_row_writer_end(w);
 }
 
+typedef struct Keeping
+{
+	Relation rel;
+	Tuplestorestate *rows;
+} Keeping;
+
+static void
+keep_rows(void *arg)
+{
+	const Keeping *k = arg;
+
+	bifang_each_row(RelationGetRelid(k->rel), RelationGetDescr(k->rel), GetLatestSnapshot(), "true",
+					keep_row, k->rows);
+}
+
 /* A value in memory has its label's OID. So the rows are read under the former name, and written
  * under the new one. Then the label gets the former name back, because the command expects it. */
 static void
@@ -126,7 +142,7 @@ rewrite_single(Oid relid, Oid typid, const AlterEnumStmt *command)
 
 	bifang_capture_fix_settings();
 	bifang_read_newest_rows();
-	bifang_each_row(relid, RelationGetDescr(rel), GetLatestSnapshot(), "true", keep_row, rows);
+	bifang_with_unchecked_rows(keep_rows, &(Keeping){rel, rows});
 	bifang_delete_all_rows(rel, &bifang_mirror_writes);
 	bifang_enum_rename_label(typid, command->oldVal, command->newVal);
 	write_rows(rel, rows);

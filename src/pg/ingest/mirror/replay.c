@@ -13,6 +13,7 @@
 #include "pg/ingest/capture/held.h"
 #include "pg/ingest/capture/shape.h"
 #include "pg/ingest/mirror/cast.h"
+#include "pg/ingest/mirror/faults.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 
@@ -109,9 +110,8 @@ take_layout(Reader *r)
 	{
 		/* Nothing tells whether the table was attached again before it went. */
 		if (!list_member_oid(r->detached, r->layout->relid))
-			ereport(WARNING, (errmsg("mirror \"%s\" leaves out changes that a partition got after "
-									 "it was detached",
-									 get_rel_name(replay->mirror->target))));
+			bifang_fault_note(replay->mirror->target,
+							  "leaves out changes that a partition got after it was detached");
 		r->detached = list_append_unique_oid(r->detached, r->layout->relid);
 	}
 	else if (list_member_oid(r->detached, r->layout->relid))

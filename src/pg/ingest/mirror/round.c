@@ -17,6 +17,7 @@
 #include "pg/ingest/capture/shape.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/identity.h"
+#include "pg/ingest/mirror/faults.h"
 #include "pg/ingest/mirror/internal.h"
 #include "pg/ingest/mirror/staging.h"
 #include "pg/server/lists.h"
@@ -257,7 +258,7 @@ apply_all(BifangRun *r, const BifangSourceTables *before, bool is_same)
 		bool moves;
 
 		if (m->ends && (m->state == BIFANG_MIRROR_OUTDATED || m->state == BIFANG_MIRROR_LEFT_OUT))
-			bifang_follow_end(r, m);
+			bifang_mirror_set_state(r->set, m, BIFANG_MIRROR_DROPPED);
 		if (!bifang_mirror_takes_changes(m))
 			continue;
 		moves = is_moving(r, before, m);
@@ -297,6 +298,7 @@ advance(BifangRun *r, const BifangSourceTables *before)
 				 errmsg("the source of mirror \"%s\" no longer exists", get_rel_name(r->asked)),
 				 errhint("Call bifang.drop_mirror().")));
 	apply_all(r, before, is_same);
+	bifang_mirrors_note_advance(set);
 	set->digest = !follows_schema || bifang_enums_relabel_idle(r, is_same)
 					  ? pstrdup(r->tables->digest)
 					  : NULL;
@@ -381,6 +383,7 @@ bifang_run_round(BifangRun *r)
 		bifang_mirror_lacks_rows(linitial(set->mirrors)) && r->rows == 0)
 		set->applied_at = stored_at;
 	bifang_staging_sweep(set);
+	bifang_faults_record(set);
 	r->is_stored = is_worth_storing(r, stored_at, stored_lsn);
 	set->error = NULL;
 	if (r->is_stored)

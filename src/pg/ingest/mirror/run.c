@@ -17,6 +17,7 @@
 #include "pg/ingest/hooks.h"
 #include "pg/server/sql.h"
 #include "pg/ddl/tables/names.h"
+#include "pg/ingest/mirror/faults.h"
 #include "pg/ingest/warnings.h"
 #include "pg/ingest/mirror/internal.h"
 #include "pg/server/attempt.h"
@@ -76,6 +77,8 @@ bifang_run(BifangRun *r, void (*work)(BifangRun *r))
 	PG_TRY();
 	{
 		is_running = true;
+		if (!outer)
+			bifang_faults_forget(0);
 		if (r->upstream != NULL && !r->upstream->calls->is_current(r->upstream, r->set))
 			bifang_run_disconnect(r, false);
 		if (r->upstream == NULL)
@@ -170,7 +173,12 @@ bifang_mirror_work(const BifangRun *r, Oid target, void (*work)(void *arg), void
 ErrorData *
 bifang_mirror_attempt(const BifangRun *r, Oid target, void (*work)(void *arg), void *arg)
 {
-	return bifang_attempt(keep_warnings, &(Work){r, target, work, arg});
+	const int n_faults = bifang_faults_count();
+	ErrorData *error = bifang_attempt(keep_warnings, &(Work){r, target, work, arg});
+
+	if (error != NULL)
+		bifang_faults_forget(n_faults);
+	return error;
 }
 
 bool
@@ -200,6 +208,17 @@ bifang_error_is_transient(const ErrorData *error)
 		   ERRCODE_TO_CATEGORY(error->sqlerrcode) == ERRCODE_CONNECTION_EXCEPTION;
 }
 
+bool
+bifang_error_is_outage(const ErrorData *error)
+{
+	const int category = ERRCODE_TO_CATEGORY(error->sqlerrcode);
+
+	return category == ERRCODE_CONNECTION_EXCEPTION || category == ERRCODE_INSUFFICIENT_RESOURCES ||
+		   category == ERRCODE_SYSTEM_ERROR || category == ERRCODE_OPERATOR_INTERVENTION ||
+		   error->sqlerrcode == ERRCODE_LOCK_NOT_AVAILABLE ||
+		   error->sqlerrcode == ERRCODE_T_R_DEADLOCK_DETECTED;
+}
+
 /* A passing error is told only if it keeps coming. */
 void
 bifang_failures_add(BifangFailures *t, const ErrorData *error, TimestampTz began)
@@ -212,6 +231,8 @@ bifang_failures_add(BifangFailures *t, const ErrorData *error, TimestampTz began
 	t->failures += t->failures < PG_INT16_MAX;
 	if (error != NULL && (!passes || t->failures > BF_TRANSIENT_DOUBLINGS_MAX))
 		t->error = bifang_error_text(error);
+	if (error != NULL)
+		t->is_lasting = !passes && !bifang_error_is_outage(error);
 }
 
 void

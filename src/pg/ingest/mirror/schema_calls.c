@@ -13,6 +13,7 @@
 #include "catalog/pg_namespace.h"
 #include "catalog/pg_type.h"
 #include "miscadmin.h"
+#include "storage/lmgr.h"
 #include "utils/acl.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
@@ -197,6 +198,7 @@ arguments_of(FunctionCallInfo fcinfo, const BifangMirrorSchemaArgs *old)
 		asked.publication = name_argument(fcinfo, ARG_PUBLICATION);
 	if (!PG_ARGISNULL(ARG_EXCLUDE))
 		asked.exclude = bifang_array_list(PG_GETARG_DATUM(ARG_EXCLUDE), TEXTOID);
+	asked.newly_excluded = list_difference(asked.exclude, old->exclude);
 	asked.admit = list_difference(old->exclude, asked.exclude);
 	if (!PG_ARGISNULL(ARG_ADMIT))
 		asked.admit =
@@ -257,15 +259,13 @@ meet_source(BifangRun *r)
 
 	r->upstream->calls->check(r->upstream, set);
 	tables = bifang_describe(r->upstream, set);
-	bifang_exclude_check(set, tables);
+	bifang_exclude_check(set, r->upstream);
 	bifang_members_check_targets(set);
 	/* Patterns mean the present names, which may be others by the next round. */
 	if (set->asked.exclude != NIL || set->asked.admit != NIL)
 		bifang_members_reconcile(set, tables, false);
 	bifang_foreach (BifangMirror, m, set->asked.admit != NIL ? set->mirrors : NIL)
 		bifang_exclude_admit(set, m);
-	bifang_foreach (const BifangMirror, m, set->mirrors)
-		bifang_exclude_check_ended(set, m);
 	bifang_foreach (const BifangSourceTable, table, tables->all)
 	{
 		const char *name = table->name;
@@ -441,8 +441,10 @@ bifang_drop_mirror_schema(PG_FUNCTION_ARGS)
 	set = bifang_set_take(get_namespace_oid(NameStr(*PG_GETARG_NAME(0)), false));
 	bifang_foreach (const BifangMirror, m, set->mirrors)
 		if (get_rel_name(m->target) != NULL && bifang_owns_relation(m->target, GetUserId()))
-			bifang_target_set_options(m->target,
-									  list_make1(bifang_option_change("read_only", NULL)));
+		{
+			LockRelationOid(m->target, RowExclusiveLock);
+			bifang_set_read_only(m->target, false);
+		}
 	bifang_set_end(set);
 	PG_RETURN_VOID();
 }

@@ -29,6 +29,7 @@
 #include "pg/server/preload.h"
 #include "pg/server/sql.h"
 #include "pg/catalog/rows/rows.h"
+#include "pg/ddl/options/table_options.h"
 #include "pg/maintain/lake.h"
 #include "pg/ingest/warnings.h"
 #include "pg/ingest/mirror/target.h"
@@ -71,31 +72,6 @@ bifang_single_existing(Oid relid)
 
 /* ---- rounds ---- */
 
-static void
-warn_of_virtual(BifangMirror *m)
-{
-	Relation target = relation_open(m->target, NoLock);
-
-	for (int i = 0; i < RelationGetNumberOfAttributes(target); i++)
-	{
-		Form_pg_attribute att = TupleDescAttr(RelationGetDescr(target), i);
-		const AttrNumber attnum = get_attnum(m->source, NameStr(att->attname));
-
-		if (att->attgenerated == '\0' && attnum > 0 &&
-			!list_member_int(m->has.targets, att->attnum) &&
-			bifang_is_virtual(get_attgenerated(m->source, attnum)))
-			ereport(
-				WARNING,
-				(errmsg("column \"%s\" of mirror \"%s\" is NULL, because it is a virtual "
-						"generated column of table \"%s\"",
-						NameStr(att->attname), RelationGetRelationName(target),
-						get_rel_name(m->source)),
-				 errhint("Create the mirror with the column as GENERATED ALWAYS AS (...) STORED, "
-						 "or without it.")));
-	}
-	relation_close(target, NoLock);
-}
-
 /* A job of the pool has other tables to look after. The argument is a BifangRun with its set. */
 static int64
 run_single(void *run)
@@ -109,8 +85,8 @@ run_single(void *run)
 	(void) bifang_single_follow_name(r->set);
 	bifang_source_check_rights(m->source, bifang_relation_owner(m->target));
 	bifang_run(r, bifang_run_round);
-	if (r->rows > 0 || m->n_copies > 0)
-		warn_of_virtual(m);
+	/* The mirror may be new, or from the dump of an earlier release. */
+	bifang_set_read_only(m->target, true);
 	return r->rows;
 }
 

@@ -319,7 +319,7 @@ alter_foreign_table(const BifangPlan *p, Oid relid, const List *views)
 			retype_column(relid, c);
 		}
 	error_context_stack = context.previous;
-	bifang_views_attach(views, definitions, retyped, p);
+	bifang_views_attach(relid, views, definitions, retyped, p);
 	AtEOXact_GUC(true, level);
 }
 

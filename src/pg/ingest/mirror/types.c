@@ -331,8 +331,7 @@ bifang_types_provide(const BifangMirrorSet *set, BifangMirror *m, Jsonb *json)
 		if (c->own_type.is_enum)
 			has_renamed |= bifang_enum_provide(
 				set, c,
-				had_type ? bifang_element_of(get_atttype(m->target, before->target)) : InvalidOid,
-				m->has.by_names);
+				had_type ? bifang_element_of(get_atttype(m->target, before->target)) : InvalidOid);
 		if (c->collated.provider != 0 && !OidIsValid(find_collation(set, &c->collated)))
 			create_collation(set, c);
 		if (m->has.stored != 0 &&

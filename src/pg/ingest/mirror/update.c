@@ -10,6 +10,8 @@
 #include "utils/lsyscache.h"
 
 #include "base/same_text.h"
+#include "pg/catalog/option/options.h"
+#include "pg/ddl/options/table_options.h"
 #include "pg/ingest/capture/registry.h"
 #include "pg/ingest/capture/singles.h"
 #include "pg/ingest/capture/state.h"
@@ -68,6 +70,13 @@ migrate_schema(Oid schema)
 	bifang_set_store(set);
 }
 
+static void
+make_read_only(const BifangMirror *m)
+{
+	if (bifang_table_is_ours(m->target))
+		bifang_set_read_only(m->target, true);
+}
+
 void
 bifang_mirrors_migrate(void)
 {
@@ -78,8 +87,14 @@ bifang_mirrors_migrate(void)
 		if (get_rel_name(m->target) != NULL &&
 			(set->rules != BIFANG_MIRROR_RULES || !bf_same_text(m->follows, BIFANG_FOLLOWS_NAME)))
 			migrate_single(set);
+		make_read_only(m);
 	}
 	bifang_foreach (const BifangMirrorSet, set, bifang_schema_sets())
 		if (set->rules != BIFANG_MIRROR_RULES && get_namespace_name(set->schema) != NULL)
 			migrate_schema(set->schema);
+	bifang_foreach_oid (schema, bifang_mirrored_schemas())
+		bifang_foreach (const BifangMirror, m,
+						get_namespace_name(schema) != NULL ? bifang_set_of_schema(schema)->mirrors
+														   : NIL)
+			make_read_only(m);
 }

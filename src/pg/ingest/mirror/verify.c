@@ -11,6 +11,7 @@
 #include "pg/ingest/mirror/verify.h"
 
 #include "access/table.h"
+#include "access/xact.h"
 #include "catalog/pg_type.h"
 #include "common/hashfn.h"
 #include "executor/executor.h"
@@ -27,6 +28,7 @@
 #include "pg/ingest/capture/locks.h"
 #include "pg/ingest/capture/registry.h"
 #include "pg/ingest/capture/shape.h"
+#include "pg/ingest/mirror/alerts.h"
 #include "pg/ingest/mirror/checksums.h"
 #include "pg/ingest/mirror/equal_rows.h"
 #include "pg/ingest/mirror/partitions.h"
@@ -417,6 +419,22 @@ bifang_mirror_compare(BifangMirrorSet *set, BifangMirrorComparison *c)
 	bifang_progress_end();
 }
 
+/* From now on the mirror is known to differ, or not to. */
+static void
+record_differences(const BifangMirrorComparison *c, int64 before)
+{
+	BifangMirrorSet *set =
+		c->n_differences != before && !XactReadOnly ? bifang_set_lock_of_mirror(c->target) : NULL;
+	BifangMirror *m = set != NULL ? bifang_set_mirror(set, c->target) : NULL;
+
+	if (m == NULL || m->state != BIFANG_MIRROR_FOLLOWING)
+		return;
+	m->check.differences = c->n_differences;
+	m->is_changed = true;
+	bifang_alerts_forget_ended(m);
+	bifang_set_store(set);
+}
+
 Datum
 bifang_verify_mirror(PG_FUNCTION_ARGS)
 {
@@ -430,7 +448,13 @@ bifang_verify_mirror(PG_FUNCTION_ARGS)
 	bifang_table_check_owner(relid);
 	set = bifang_set_required(bifang_set_lock_of_mirror(relid), relid);
 	bifang_mirror_compare(set, &c);
-	bifang_warn_of_child_tables(relid, NULL, bifang_mirror_shape(bifang_set_mirror(set, relid)));
+	record_differences(&c, bifang_set_mirror(set, relid)->check.differences);
+	if (bifang_mirror_shape(bifang_set_mirror(set, relid))->has_heirs)
+	{
+		bifang_show(&rows, CStringGetTextDatum("the rows of child tables"));
+		bifang_show(&rows, CStringGetTextDatum("missing"));
+		bifang_show_end_row(&rows);
+	}
 	bifang_foreach (String, name, c.missing)
 		ereport(WARNING, (errmsg("mirror \"%s\" lacks column \"%s\" of its source",
 								 get_rel_name(relid), strVal(name)),

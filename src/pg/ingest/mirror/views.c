@@ -36,6 +36,7 @@
 #include "utils/snapmgr.h"
 #include "utils/syscache.h"
 
+#include "pg/ingest/mirror/faults.h"
 #include "pg/server/attempt.h"
 #include "pg/server/cache.h"
 #include "pg/server/host.h"
@@ -122,9 +123,9 @@ bifang_views_on(Oid relid)
 typedef struct Uses
 {
 	List *calls; /* the functions that are not built in, once for each call or operator */
-	List *types; /* the family of each column and constant that the view uses, and its modifier if
-					no text */
+	List *types; /* the family of each column and constant that the view computes with */
 	Index reach; /* the sum of the levels that its columns reach out of their subqueries */
+	bool unites; /* it has a UNION or the like, which casts even the columns that it passes on */
 } Uses;
 
 /* The first search path has the schemas of the view's operators, and the second only pg_catalog. */
@@ -153,13 +154,17 @@ find_uses(Node *node, void *arg)
 		return false;
 	if (IsA(node, Var))
 		uses->reach += ((Var *) node)->varlevelsup;
+	uses->unites |= IsA(node, Query) && ((Query *) node)->setOperations != NULL;
+	if (IsA(node, TargetEntry) && IsA(((TargetEntry *) node)->expr, Var) && !uses->unites)
+	{
+		uses->reach += ((Var *) ((TargetEntry *) node)->expr)->varlevelsup;
+		return false;
+	}
 	if (!IsA(node, CoerceViaIO))
 		(void) check_functions_in_node(node, note_call, &uses->calls);
 	if (IsA(node, Var) || IsA(node, Param) || IsA(node, SubLink) || IsA(node, Aggref) ||
 		IsA(node, FieldSelect) || IsA(node, Const))
-		uses->types = lappend_oid(
-			lappend_oid(uses->types, bifang_type_family(exprType(node))),
-			(Oid) (bifang_type_family(exprType(node)) == TEXTOID ? -1 : exprTypmod(node)));
+		uses->types = lappend_oid(uses->types, bifang_type_family(exprType(node)));
 	return IsA(node, Query)
 			   ? query_tree_walker((Query *) node, find_uses, uses, QTW_IGNORE_JOINALIASES)
 			   : expression_tree_walker(node, find_uses, uses);
@@ -447,7 +452,8 @@ parse_somehow(Parsing *p)
 	}
 }
 
-static void
+/* Returns whether the view still means what its author wrote. */
+static bool
 attach(Oid relid, Parsing p)
 {
 	ErrorContextCallback context = {error_context_stack, name_view, get_rel_name(relid)};
@@ -476,20 +482,18 @@ attach(Oid relid, Parsing p)
 	check_code(relid, p.definition->authors);
 	error_context_stack = context.previous;
 	bifang_become_again(before);
-	/* A view keeps the parser's casts for the former types, and lacks its author's to them. The new
-	 * types of its constants are a guess. */
-	if (!equal(uses.types, p.definition->uses.types) || p.constants != first)
-		ereport(WARNING, (errmsg("view \"%s\" was made for the former type of a mirror's column",
-								 get_rel_name(relid)),
-						  errhint("Create the view again, because it keeps its casts and the types "
-								  "of its constants.")));
+	/* A view keeps the parser's casts for the former types. The new types of its constants are a
+	 * guess, unless they are labels. */
+	return equal(uses.types, p.definition->uses.types) &&
+		   (p.constants != CONSTANTS_ALL || first == CONSTANTS_ALL);
 }
 
 void
-bifang_views_attach(const List *views, const List *definitions, const List *retyped,
+bifang_views_attach(Oid relid, const List *views, const List *definitions, const List *retyped,
 					const BifangPlan *p)
 {
 	bifang_foreach_oid (view, views)
-		attach(view, (Parsing){list_nth(definitions, foreach_current_index(view)), 0,
-							   p->types_go ? CONSTANTS_ALL : CONSTANTS_KEPT, retyped});
+		if (!attach(view, (Parsing){list_nth(definitions, foreach_current_index(view)), 0,
+									p->types_go ? CONSTANTS_ALL : CONSTANTS_KEPT, retyped}))
+			bifang_fault_note_view(relid, view);
 }

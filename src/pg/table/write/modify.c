@@ -75,7 +75,7 @@ bifang_modify_check_writable(const BifangOptions *o, const BifangWriteRules *rul
 	bifang_table_check_writer(o, verb);
 	ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 					errmsg("cannot %s foreign table \"%s\"", verb, get_rel_name(o->relid)),
-					errdetail("It has the option read_only, as the mirrors of a schema do."),
+					errdetail("It has the option read_only, as every mirror does."),
 					errhint("Change the mirror's source instead.")));
 }
 

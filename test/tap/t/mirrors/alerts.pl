@@ -4,7 +4,7 @@ use warnings;
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
-use Mirrors qw(allow_mirrors source_of);
+use Mirrors qw(allow_mirrors source_of accept_all behind_its_back);
 use Peer;
 
 my $lake = new_lake('alerts', fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none', options => q{worker 'off'});
@@ -69,8 +69,8 @@ sub tables
 	is(sql("DROP VIEW report; $lag"), q{}, 'and the table itself has none');
 
 	like(migrate('CREATE TABLE public.chunk () INHERITS (ends)'), qr/\Aends\|differs\|the\ mirror\ lacks\ the\ rows\ of\ the\ tables\ that\ inherit/x, 'an inheritance parent has an alert');
-	like(verify('copy.ends'), qr/WARNING:.*inherit/x, 'of which verify_mirror warns too');
-	like(migrate('INSERT INTO ends VALUES (2)') . sql('SELECT count(*) FROM copy.ends'), qr/differs.*2\z/sx, 'and goes on following');
+	like(verify('copy.ends'), qr/child\ tables\|missing/x, 'which verify_mirror lists too');
+	like(migrate('INSERT INTO ends VALUES (2)') . sql(accept_all() . 'SELECT count(*) FROM copy.ends'), qr/differs.*2\z/sx, 'and goes on following');
 	return is(migrate('DROP TABLE public.chunk'), q{}, 'the alert goes with the last child');
 }
 
@@ -87,8 +87,9 @@ sub checksums
 	is($found, q{}, 'equal tables have no differences');
 	ok($log =~ /COPY\ \(SELECT\ k\ &/x && $log !~ /COPY\ \(SELECT\ "/x, 'and their source sends sums, but no rows');
 	migrate('SELECT');
-	sql(q{ALTER FOREIGN TABLE copy.kinds OPTIONS (SET read_only 'false'); UPDATE copy.kinds SET s = 7 - s WHERE id IN (-3, -4); UPDATE copy.kinds SET n = round(n, 3) WHERE id = -5; UPDATE copy.kinds SET c = '' WHERE id = 0});
+	sql(behind_its_back('copy.kinds', q{UPDATE copy.kinds SET s = 7 - s WHERE id IN (-3, -4); UPDATE copy.kinds SET n = round(n, 3) WHERE id = -5; UPDATE copy.kinds SET c = '' WHERE id = 0}));
 	is(verify('copy.kinds') =~ s/\(id,\ k\)=|\|different//grx, "(-3, k3)\n(-4, k4)\n(-5, k5)\n(0, )", 'swapped values, another scale and an empty text are found');
+	acknowledge('copy.kinds');
 	migrate('ALTER TABLE t ADD twice int GENERATED ALWAYS AS (id * 2) STORED');
 	return is(verify('copy.t') =~ /WARNING:\ \ mirror\ "t"\ lacks\ column\ "twice"/x ? 'lacks' : 'has',
 		sql(q{SELECT CASE count(*) WHEN 0 THEN 'lacks' ELSE 'has' END FROM pg_attribute WHERE attrelid = 'copy.t'::regclass AND attname = 'twice'}), 'a column that the source does not send is named');

@@ -4,7 +4,7 @@ use warnings;
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
-use Mirrors qw(source_of contents_query await_following);
+use Mirrors qw(source_of contents_query await_following accept_all);
 use Peer;
 
 my %settings = (fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none', wal_writer_delay => '5ms');
@@ -33,9 +33,10 @@ app(q{SET client_min_messages = error; SET ROLE app; SET search_path = shop; CRE
 	CREATE PUBLICATION given FOR TABLE two, three, loose, p, h, ONLY parent WITH (publish_via_partition_root)});
 app("INSERT INTO $_ SELECT g, 0 FROM generate_series(1, 50) g") for qw(two three loose p h);
 sql("SELECT bifang.mirror_schema($arguments, 'given')");
-like((outcome($lake, q{SELECT bifang.ingest_schema('copy')}))[2], qr/"parent"\ lacks\ the\ rows\ of\ the\ tables\ that\ inherit/x, 'an inheritance parent gets a warning');
+like(sql(q{SELECT FROM bifang.ingest_schema('copy'); SELECT problem FROM bifang.lag WHERE table_name = 'parent'}), qr/tables\ that\ inherit/x, 'an inheritance parent has an alert');
 app('CREATE TABLE heir () INHERITS (loose)');
-like((outcome($lake, q{SELECT bifang.ingest_schema('copy')}))[2], qr/"loose"\ lacks\ the\ rows\ of\ the\ tables\ that\ inherit/x, 'also one that gets its first heir later');
+like(sql(q{SELECT FROM bifang.ingest_schema('copy'); SELECT problem FROM bifang.lag WHERE table_name = 'loose'}), qr/tables\ that\ inherit/x, 'also one that gets its first heir later');
+sql(accept_all());
 app('DROP TABLE heir');
 
 # ---- defaults
@@ -73,7 +74,7 @@ for my $migration ('DROP TABLE k1', 'DELETE FROM k WHERE id = 11; CREATE TABLE k
 	app($migration);
 	sql(q{SELECT bifang.ingest_schema('copy')});
 }
-is(sql('SELECT array_agg(id ORDER BY id) FROM copy.k'), '{1,21}', 'beside kept rows, those go that were deleted to make room for a partition');
+is(sql(accept_all() . 'SELECT array_agg(id ORDER BY id) FROM copy.k'), '{1,21}', 'beside kept rows, those go that were deleted to make room for a partition');
 
 # ---- backfills
 

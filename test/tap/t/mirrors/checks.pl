@@ -6,7 +6,7 @@ use List::Util qw(first);
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
-use Mirrors qw(allow_mirrors source_of await_following);
+use Mirrors qw(allow_mirrors source_of await_following behind_its_back);
 use Peer;
 
 my $lake = new_lake('checks', fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none', client_min_messages => 'error',
@@ -36,30 +36,30 @@ sub plant
 {
 	my ($table, $statement) = @_;
 
-	return sql("BEGIN; ALTER FOREIGN TABLE $table OPTIONS (SET read_only 'false'); @{[ sprintf $statement, $table ]}; ALTER FOREIGN TABLE $table OPTIONS (SET read_only 'true'); COMMIT");
+	return sql(behind_its_back($table, sprintf $statement, $table));
 }
 
 sub location { return sql(q{SELECT metadata_location FROM bifang.iceberg_tables WHERE table_name = 'a'}); }
 sub metadata_at { my ($location) = @_; return decode_json(slurp_file($location =~ s/^file://rx)); }
 sub head_of { my ($metadata) = @_; return first { $_->{'snapshot-id'} == $metadata->{'current-snapshot-id'} } @{ $metadata->{snapshots} }; }
 
-# Commits as an engine does through the SQL catalog: a snapshot that has only the files of an earlier one.
+# Commits a snapshot that has only the files of an earlier one. An engine names the state that it builds on, and a pointer that is set by hand does not.
 sub engine_deletes_since
 {
-	my ($earlier) = @_;
+	my ($earlier, $previous) = @_;
 
 	for (my $is_done = 0; !$is_done;)
 	{
 		my $location = location();
 		my $metadata = metadata_at($location);
-		my $edited = $location =~ s/-[^\/]*$/-engine.metadata.json/rx;
+		my $edited = $location =~ s/-[^\/]*$/-engine-$previous.metadata.json/rx;
 		my $id = ++$metadata->{'last-sequence-number'};
 
 		push @{ $metadata->{snapshots} }, { %{$earlier}, 'snapshot-id' => $id, 'parent-snapshot-id' => $metadata->{'current-snapshot-id'}, 'sequence-number' => $id,
 			'timestamp-ms' => $metadata->{'last-updated-ms'}, summary => { operation => 'delete' } };
 		$metadata->{'current-snapshot-id'} = $metadata->{refs}{main}{'snapshot-id'} = $id;
 		append_to_file($edited =~ s/^file://rx, encode_json($metadata));
-		$is_done = sql("UPDATE bifang.iceberg_tables SET metadata_location = '$edited', previous_metadata_location = metadata_location WHERE metadata_location = '$location' RETURNING 1");
+		$is_done = sql("UPDATE bifang.iceberg_tables SET metadata_location = '$edited', previous_metadata_location = $previous WHERE metadata_location = '$location' RETURNING 1");
 	}
 	return;
 }
@@ -74,7 +74,8 @@ app('INSERT INTO a VALUES (101)');
 await_following($lake, $source);
 sql(q{SELECT bifang.flush('copy.a')});
 ok(is_verified_after('copy.a', sub { sql(q{ALTER FOREIGN TABLE copy.a OPTIONS (verify_interval '1 d')}) }), 'a mirror is checked when it gets the option');
-ok(is_verified_after('copy.a', sub { engine_deletes_since($first_rows) }), "and after another engine's commit");
+like(eval { engine_deletes_since($first_rows, 'metadata_location'); 'accepted' } // $@, qr/changes\ the\ rows\ of\ a\ mirror/x, 'an engine cannot change its rows through the SQL catalog');
+ok(is_verified_after('copy.a', sub { engine_deletes_since($first_rows, 'NULL') }), 'a check follows a commit that gets past that');
 like(sql(q{SELECT (SELECT count(*) FROM copy.a), alert, warnings FROM bifang.lag WHERE table_name = 'a'}), qr/\A101\|\|mirror\ "a"\ differed\ from\ its\ source/x,
 	'the row that it has deleted is back, with a warning and no alert');
 
@@ -82,6 +83,7 @@ plant('copy.a', q{UPDATE %s SET v = 'y' WHERE id = 7});
 app('ALTER TABLE a ADD w int');
 ok(lag_has('copy.a', q{alert = 'differs'}), 'a check follows DDL, and a difference that returns raises an alert');
 is(sql(q{SELECT * FROM bifang.verify_mirror('copy.a')}), '(id)=(7)|different', 'and no copy');
+like(($lake->psql('postgres', 'TABLE copy.a'))[2], qr/differs\ from\ its\ source\ in\ 1\ of/x, 'its queries fail');
 ok(is_verified_after('copy.a', sub { sql(q{SELECT bifang.reload_mirror('copy.a')}) }) && lag_has('copy.a', 'alert IS NULL'), 'a copy by hand ends it');
 
 SKIP:
@@ -109,13 +111,10 @@ is(join(q{ }, keys %described), "oid = ANY ('{$idle}'::oid[])", 'neither a TRUNC
 sql('CREATE TABLE heap (id int PRIMARY KEY); INSERT INTO heap VALUES (1)');
 sql(q{SELECT bifang.create_mirror('heap', 'single', 'lake')});
 ok(is_verified_after('single', sub { sql(q{ALTER SERVER lake OPTIONS (verify_interval '1')}) }), "a server's option applies to a single mirror");
-sql('INSERT INTO single VALUES (2)');
-ok(lag_has('single', q{alert = 'differs'}), 'which takes writes, and so gets an alert');
-is(sql(q{SELECT count(*) FROM single; SELECT bifang.acknowledge('single'); SELECT count(alert) FROM bifang.lag WHERE table_name = 'single'}), "2\n1\n0", 'but no copy');
-sql('INSERT INTO single VALUES (3)');
-ok(lag_has('single', q{problem ~ 'in 2 of its rows'}), 'a further difference is a new cause');
-sql(q{ALTER FOREIGN TABLE single OPTIONS (read_only 'true')});
-ok(await('SELECT count(*) = 1 FROM single'), 'once it is read-only, it is copied again');
+plant('single', 'INSERT INTO %s VALUES (2)');
+ok(lag_has('single', q{warnings ~ 'differed from its source'}), 'which is found to differ');
+ok(await(q{SELECT state = 'following' FROM bifang.mirrors WHERE foreign_table = 'single'::regclass}) && lag_has('single', 'alert IS NULL'), 'and is copied again');
+is(sql('TABLE single'), 1, 'with the rows of its source');
 
 app('CREATE TABLE p (id int PRIMARY KEY) PARTITION BY LIST (id); CREATE TABLE p1 PARTITION OF p FOR VALUES IN (1); CREATE TABLE p2 PARTITION OF p FOR VALUES IN (2); INSERT INTO p VALUES (1), (2)');
 await(q{SELECT to_regclass('copy.p') IS NOT NULL});
@@ -125,7 +124,7 @@ await_following($lake, $source);
 ok(is_verified_after('copy.p', sub { }), 'kept rows are no difference');
 plant('copy.p', 'DELETE FROM %s WHERE id = 2');
 ok(lag_has('copy.p', q{alert = 'differs'}), 'a mirror that has some gets an alert');
-is(sql('TABLE copy.p'), 1, 'and no copy');
+is(sql(q{SELECT FROM bifang.acknowledge('copy.p'); TABLE copy.p}), 1, 'and no copy');
 
 # A check that waits for its source has the mirror locked.
 my $migration = open_session($source);
@@ -140,6 +139,6 @@ for (my $try = 0; $try < 3 && !$lake->log_contains($gave_way, $logged); $try++)
 }
 ok($lake->log_contains($gave_way, $logged), 'a check gives way to a statement that waits for the mirror');
 $migration->quit;
-# A check that meets the drop of a partition above begins again.
-is(sql(q{SELECT count(*) FROM bifang.jobs WHERE error !~ 'altered while it was read'}), 0, 'no job has failed');
+# A check that meets the drop of a partition above is postponed.
+is(sql(q{SELECT count(error) FROM bifang.jobs}), 0, 'no job has failed');
 done_testing();

@@ -65,7 +65,7 @@ sub attached
 	ingest();
 	app(join q{;}, map { "ALTER TABLE $_ ATTACH PARTITION ${_}1 FOR VALUES IN (1); INSERT INTO $_ VALUES (1, 'x')" } qw(g_root g_hidden));
 	ingest();
-	is(sql('TABLE copy.g_root1 UNION ALL TABLE copy.g_hidden1'), q{}, "$kind: the mirror of a table that is attached gets nothing that its root leaves out");
+	is(sql('TABLE copy.g_root1; TABLE copy.g_hidden1'), q{}, "$kind: the mirror of a table that is attached gets nothing that its root leaves out");
 	app(join q{;}, map { "ALTER TABLE $_ DETACH PARTITION ${_}1" } qw(g_root g_hidden));
 	return is(followed('g_'), 'g_root(id) g_root1(id)', "$kind: nor when the table is detached again");
 }
@@ -87,7 +87,7 @@ sub brought_along
 sub moved
 {
 	tables(qw(d_away d_first d_second));
-	call(q{exclude => '{d_away.pw, d_tmp*}'});
+	call(q{exclude => '{d_away.pw, d_tmp* IF EXISTS}'});
 	ingest();
 	app(q{ALTER TABLE d_first RENAME TO d_tmp1; INSERT INTO d_tmp1 VALUES (2, 'y'); ALTER TABLE d_second RENAME TO d_tmp2});
 	app(q{RESET ROLE; CREATE SCHEMA away AUTHORIZATION app; SET ROLE app; ALTER TABLE d_away SET SCHEMA away});
@@ -116,7 +116,7 @@ sub later_call
 	ingest();
 	tables(qw(b_new b_fresh));
 	app('ALTER TABLE b_former RENAME tmp_price TO price; ALTER TABLE b_tmp RENAME TO b_sales; ALTER TABLE b_copied ADD nick text');
-	call(q{exclude => '{b_both.pw, b_table.pw, b_column.pw, b_copied.pw, b_dropped.pw, b_lost.pw, b_new, b_fresh.pw, *.tmp_*, b_tmp}'});
+	call(q{exclude => '{b_both.pw, b_table.pw, b_column.pw, b_copied.pw, b_dropped.pw, b_lost.pw, b_new, b_fresh.pw, *.tmp_* IF EXISTS, b_tmp IF EXISTS}'});
 	app(q{ALTER TABLE b_both RENAME pw TO w; ALTER TABLE b_both RENAME TO b_both2; ALTER TABLE b_table RENAME TO b_table2; ALTER TABLE b_column RENAME pw TO w;
 		ALTER TABLE b_new RENAME TO b_new2; ALTER TABLE b_fresh RENAME pw TO w; ALTER TABLE b_copied ADD w text; ALTER TABLE b_dropped DROP pw});
 	is(followed('b_(both|table|column|new|fresh)'), 'b_both2(id) b_column(id) b_fresh(id) b_table2(id)', "$kind: what is renamed just after its exclusion stays out");
@@ -159,7 +159,7 @@ sub at_random
 	for my $i (1 .. $ENV{BIFANG_CALLS} // 25)
 	{
 		my $pattern = sub { return pick(qw(* t0 t1 t2 t3 t4 t5)) . q{.} . pick(qw(a b c d)); };
-		my $more = sprintf q{exclude => '{%s}', admit => '{%s}'}, join(q{,}, $pattern->(), rand 3 < 1 ? 't' . int rand 6 : ()), pick('*.*', q{*}, $pattern->(), q{});
+		my $more = sprintf q{exclude => '{%s}', admit => '{%s}'}, join(q{,}, map { "$_ IF EXISTS" } $pattern->(), rand 3 < 1 ? 't' . int rand 6 : ()), pick('*.*', q{*}, $pattern->(), q{});
 
 		ingest($_) for qw(copy eager);
 		migrate() for 1 .. 3;
@@ -183,8 +183,9 @@ sub ended
 	ingest('ended');
 	app('ALTER TABLE hidden RENAME TO secret');
 	unlike((outcome($lake, q{SELECT bifang.ingest_schema('ended')}))[2], qr/has\ an\ OID/x, "$kind: a rename of an excluded table gives no warning of a restore");
-	like((outcome($lake, 'SELECT bifang.mirror_schema(' . ($arguments =~ s/copy/ended/rx) . q{, exclude => '{hidden,*.pw}')}))[2], qr/"past"\ keeps\ the\ excluded\ column/x,
-		"$kind: a warning tells of an excluded column in the mirror of a dropped table");
+	call(q{exclude => '{hidden,*.pw}'}, 'ended');
+	like(sql('SELECT pw FROM ended.past'), qr/\A55000.*keeps\ the\ excluded\ column/x,
+		"$kind: the mirror of a dropped table shows no excluded column");
 	app('DROP TABLE secret');
 	return sql('DROP SCHEMA ended CASCADE');
 }

@@ -10,7 +10,7 @@ use List::Util qw(any first shuffle);
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
-use Mirrors qw(allow_mirrors source_of);
+use Mirrors qw(allow_mirrors source_of accept_all);
 use Peer;
 
 my ($TABLES, $ROUNDS) = (30, 6);
@@ -357,6 +357,7 @@ sub round
 	}
 	else { call(q{SELECT bifang.ingest_schema('copy')}, @tables); }
 	my %trouble = map { split /[|]/x, $_, 2 } split /\n/x, must($here, q{SELECT substr(source_name, 6), state, error FROM bifang.mirrors WHERE state <> 'following' OR error IS NOT NULL});
+	must($here, accept_all());
 	my ($original, $copy) = (contents($there, 'shop', @tables), contents($here, 'copy', @tables));
 
 	for my $t (@tables)

@@ -4,7 +4,7 @@ use warnings;
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
-use Mirrors qw(allow_mirrors);
+use Mirrors qw(allow_mirrors accept_all);
 
 my $node = new_lake('other_roles', fsync => 'off', autovacuum => 'off', init => [ extra => [ '-E', 'UTF8' ] ]);
 allow_mirrors($node);
@@ -70,7 +70,7 @@ SKIP:
 sql(q{CREATE FUNCTION m.twice(int) RETURNS int LANGUAGE sql AS 'SELECT 2'; CREATE VIEW doubled AS SELECT m.twice(id) FROM m.t});
 as_ann(q{CREATE FUNCTION m.twice(bigint) RETURNS int LANGUAGE sql AS 'SELECT a.note(); SELECT 2'; ALTER TABLE a.t ALTER id TYPE bigint});
 ingest();
-is(sql('TABLE doubled') . has_run(), '2f', 'a view that is parsed again gets no function of another role');
+is(sql(accept_all() . 'TABLE doubled') . has_run(), '2f', 'a view that is parsed again gets no function of another role');
 like(sql(q{SELECT string_agg(m::text, ' ') FROM bifang.mirrors m}), qr/belongs\ to\ another\ role/x, '... and its mirror says why it waits');
 
 # Single mirrors.
@@ -78,7 +78,7 @@ sql(q{CREATE TABLE m.own (id int PRIMARY KEY); INSERT INTO m.own VALUES (1)});
 sql(q{SELECT bifang.create_mirror('m.own', 'of_own', 'lake')});
 sql('ALTER TABLE m.own RENAME TO moved');
 as_ann('CREATE TABLE m.own (id int PRIMARY KEY)');
-is(sql(q{SELECT FROM bifang.ingest('of_own'); TABLE of_own}) =~ s/\s+//grx, 1, 'a stranger\'s table does not inherit a mirror with a name');
+is(sql(q{SELECT FROM bifang.ingest('of_own');} . accept_all() . 'TABLE of_own') =~ s/\s+//grx, 1, 'a stranger\'s table does not inherit a mirror with a name');
 
 as_ann(q{CREATE DOMAIN a.d AS int; CREATE TABLE a.s (id int PRIMARY KEY, d a.d, l a.e); INSERT INTO a.s VALUES (1, 5, 'z')});
 sql(q{SELECT bifang.create_mirror('a.s', 'of_s', 'lake')});

@@ -5,7 +5,7 @@ use IPC::Run;
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
-use Mirrors qw(allow_mirrors source_of contents_query);
+use Mirrors qw(allow_mirrors source_of contents_query accept_all);
 use Peer;
 
 my ($kind, $lake, $source, $arguments, $here, $there);
@@ -14,6 +14,7 @@ sub sql { my ($sql) = @_; return said($here, $sql); }
 sub app { my ($sql) = @_; return said($there, $sql); }
 sub ingest { return sql(q{SELECT bifang.ingest_schema('copy')}); }
 sub ids { my ($name) = @_; return sql("SELECT string_agg(id::text, ' ' ORDER BY id) FROM copy.$name"); }
+sub accepted_ids { my ($name) = @_; return sql("SELECT FROM bifang.acknowledge('copy.$name')") . ids($name); }
 sub warnings_of { my ($name) = @_; return sql("SELECT warnings FROM bifang.lag WHERE table_name = '$name'"); }
 
 # After the statements the table equals its mirror, which took so many rows and changes, unless that number is undef.
@@ -92,14 +93,13 @@ sub last_changes
 	app(q{BEGIN; TRUNCATE other, emptied, k1; INSERT INTO emptied VALUES (3); INSERT INTO k VALUES (3); INSERT INTO filled VALUES (3); DROP TABLE emptied, filled, k1; COMMIT});
 	follows('other', 'SELECT', undef, 'one TRUNCATE of several tables');
 	is(ids('emptied'), '1 2', "$kind: a table that is emptied, filled and dropped keeps a state that it had");
-	like(warnings_of('emptied'), qr/lacks\ the\ last\ changes/x, "$kind: and says that it is not the last one");
-	is(ids('k'), '1 2 11', "$kind: so does a partition that is kept");
-	like(warnings_of('k'), qr/may\ lack\ the\ last\ changes/x, "$kind: with a warning too");
+	like(ids('k'), qr/\A55000.*may\ lack\ the\ last\ changes/x, "$kind: a mirror fails if a kept partition may lack its last changes");
+	is(accepted_ids('k'), '1 2 11', "$kind: and has a state that the partition had");
 	is(ids('filled'), '1 2 3', "$kind: a table that is only dropped gets its last changes");
-	like(warnings_of('filled'), qr/\Amirror\ "filled"\ lost\ its\ source[^"]*\z/x, "$kind: and warns only that it cannot know the table's last DDL");
+	is(sql(q{SELECT warnings, problem FROM bifang.lag WHERE table_name = 'filled'}), q{|}, "$kind: without a warning or an alert");
 	app('CREATE TABLE filled (id int PRIMARY KEY)');
 	ingest();
-	return like(warnings_of('filled'), qr/another\ table/x, "$kind: a new table of its name does not empty it without a message");
+	return is(ids('filled'), q{}, "$kind: a new table of its name replaces its rows");
 }
 
 sub excluded_late
@@ -113,11 +113,11 @@ sub excluded_late
 	is(sql('TABLE copy.cards'), '1', "$kind: and so does a column");
 	app('DROP TABLE known');
 	ingest();
-	like(warnings_of('secret'), qr/lacks\ the\ last\ changes/x, "$kind: after its drop the mirror says that its rows are not the last ones");
+	is(ids('secret'), '1', "$kind: also after its drop");
 	app('CREATE TABLE tmp_sales (id int PRIMARY KEY); INSERT INTO tmp_sales VALUES (1)');
 	ingest();
 	app('ALTER TABLE tmp_sales RENAME TO sales; INSERT INTO sales VALUES (2)');
-	sql("SELECT bifang.mirror_schema($arguments, exclude => '{tmp_*}')");
+	sql("SELECT bifang.mirror_schema($arguments, exclude => '{tmp_* IF EXISTS}')");
 	ingest();
 	is(ids('sales'), '1 2', "$kind: a table that loses a name just before that is excluded is mirrored on");
 	return sql("SELECT bifang.mirror_schema($arguments, exclude => '{}')");
@@ -131,14 +131,14 @@ sub detached_partitions
 	sql(q{ALTER FOREIGN TABLE copy.d OPTIONS (dropped_partitions 'keep')});
 	app('INSERT INTO d VALUES (2); ALTER TABLE d DETACH PARTITION d1; DELETE FROM d1; INSERT INTO d1 VALUES (3)');
 	ingest();
-	like(ids('d') . warnings_of('d'), $kind eq 'local' ? qr/\A1\ 2\ 11\D.*leaves\ out\ changes/sx : qr/after\ it\ was\ detached/x, "$kind: changes after a DETACH give a warning, and local ones stay out");
+	like(accepted_ids('d') . warnings_of('d'), $kind eq 'local' ? qr/\A1\ 2\ 11\D.*leaves\ out\ changes/sx : qr/after\ it\ was\ detached/x, "$kind: changes after a DETACH give a warning, and local ones stay out");
 	sql(q{SELECT bifang.forget_warnings('copy.d')});
 	return if app('SHOW server_version_num') < 140_000;
 	app('CREATE TABLE d3 PARTITION OF d FOR VALUES FROM (20) TO (30)');
 	ingest();
 	app('ALTER TABLE d DETACH PARTITION d3; INSERT INTO d3 VALUES (23); DROP TABLE d3');
 	ingest();
-	like(ids('d') . warnings_of('d'), $kind eq 'local' ? qr/\A1\ 2\ 11\D.*leaves\ out\ changes/sx : qr/after\ it\ was\ detached/x, "$kind: also if the table is dropped by then");
+	like(accepted_ids('d') . warnings_of('d'), $kind eq 'local' ? qr/\A1\ 2\ 11\D.*leaves\ out\ changes/sx : qr/after\ it\ was\ detached/x, "$kind: also if the table is dropped by then");
 	sql(q{SELECT bifang.forget_warnings('copy.d')});
 	app('BEGIN; INSERT INTO d VALUES (12)');
 	my $detaching = IPC::Run::start([ 'psql', '-Xq', $source->connstr('postgres'), '-c', 'ALTER TABLE shop.d DETACH PARTITION shop.d2 CONCURRENTLY' ]);
@@ -175,10 +175,10 @@ sub returning_partitions
 		app("CREATE TABLE ${t}3 PARTITION OF $t FOR VALUES FROM (30) TO (40); INSERT INTO $t VALUES (35); TRUNCATE ${t}0; INSERT INTO ${t}0 VALUES (2), (101);
 			ALTER TABLE $t ATTACH PARTITION ${t}0 DEFAULT");
 		ingest();
-		is(ids($t), '1 2 11 35 101', "$kind, $t: a default partition that comes back replaces only its own rows");
+		is(accepted_ids($t), '1 2 11 35 101', "$kind, $t: a default partition that comes back replaces only its own rows");
 		like(warnings_of($t), qr/may\ keep\ rows/x, "$kind, $t: and warns of the bounds that it shares");
 		for ("DELETE FROM $t WHERE id = 2", "ALTER TABLE $t DETACH PARTITION ${t}2", "DELETE FROM ${t}2; ALTER TABLE $t ATTACH PARTITION ${t}2 FOR VALUES FROM (MINVALUE) TO (20)") { app($_); ingest(); }
-		is(ids($t), '1 35 101', "$kind, $t: so does one that comes back with wider bounds");
+		is(accepted_ids($t), '1 35 101', "$kind, $t: so does one that comes back with wider bounds");
 	}
 	return;
 }
@@ -190,13 +190,13 @@ sub rebuilt_partition
 	sql(q{ALTER FOREIGN TABLE copy.first_rows OPTIONS (dropped_partitions 'keep')});
 	app('INSERT INTO first_rows VALUES (1); DROP TABLE first_rows1; CREATE TABLE first_rows2 PARTITION OF first_rows FOR VALUES IN (1, 2); INSERT INTO first_rows VALUES (1), (2)');
 	ingest();
-	is(ids('first_rows'), '1 2', "$kind: without a key, a partition can get its first rows and be rebuilt in one round");
+	is(accepted_ids('first_rows'), '1 2', "$kind: without a key, a partition can get its first rows and be rebuilt in one round");
 	app(q{CREATE TABLE re (id int) PARTITION BY RANGE (id); CREATE TABLE re1 PARTITION OF re FOR VALUES FROM (0) TO (10); INSERT INTO re VALUES (1), (1), (2)});
 	ingest();
 	sql(q{ALTER FOREIGN TABLE copy.re OPTIONS (dropped_partitions 'keep')});
 	app('INSERT INTO re VALUES (3), (4); CREATE TABLE re2 AS SELECT id FROM re WHERE id IN (1, 3); DROP TABLE re1; ALTER TABLE re ATTACH PARTITION re2 FOR VALUES FROM (0) TO (20)');
 	ingest();
-	is(ids('re'), '1 1 2 3 4', "$kind: without a key, a new partition does not double the rows that it has taken from a dropped one");
+	is(accepted_ids('re'), '1 1 2 3 4', "$kind: without a key, a new partition does not double the rows that it has taken from a dropped one");
 	like(warnings_of('re'), qr/may\ keep\ rows/x, "$kind: and the mirror warns of the shared bounds");
 	app('DROP TABLE re2; CREATE TABLE re3 PARTITION OF re FOR VALUES FROM (20) TO (30)');
 	ingest();
@@ -218,7 +218,7 @@ sub held_partition
 	is(sql(q{SELECT count(*) FROM bifang.held_change}) > 0, 1, "$kind: changes are held");
 	app('UPDATE held SET day = NULL WHERE id = 11');
 	ingest();
-	return is(ids('held'), '1 11', "$kind: an older partition takes over a key of a dropped one meanwhile");
+	return is(accepted_ids('held'), '1 11', "$kind: an older partition takes over a key of a dropped one meanwhile");
 }
 
 sub detached_before_drop
@@ -230,9 +230,8 @@ sub detached_before_drop
 	app(q{ALTER TABLE back DETACH PARTITION back1; DELETE FROM back1; ALTER TABLE back ATTACH PARTITION back1 FOR VALUES FROM (0) TO (10); INSERT INTO back VALUES (4); DROP TABLE back1;
 		INSERT INTO ended VALUES (2); ALTER TABLE ended DETACH PARTITION ended1; DROP TABLE ended; INSERT INTO ended1 VALUES (3); DROP TABLE ended1});
 	ingest();
-	like(ids('back') . warnings_of('back'), qr/\A4\ 11|may\ lack\ the\ last\ changes/x, "$kind: a partition that comes back changed has its rows, or gives a warning");
-	like(warnings_of('ended'), qr/lost\ its\ source/x, "$kind: a dropped root warns of its last partitions");
-	return like(ids('ended') . warnings_of('ended'), $kind eq 'local' ? qr/\A1\ 2\ 11\D.*leaves\ out\ changes/sx : qr/after\ it\ was\ detached/x, "$kind: a dropped root does not silently get changes after a DETACH");
+	like(accepted_ids('back') . warnings_of('back'), qr/\A4\ 11|may\ lack\ the\ last\ changes/x, "$kind: a partition that comes back changed has its rows, or gives a warning");
+	return like(accepted_ids('ended') . warnings_of('ended'), $kind eq 'local' ? qr/\A1\ 2\ 11\D.*leaves\ out\ changes/sx : qr/after\ it\ was\ detached/x, "$kind: a dropped root does not silently get changes after a DETACH");
 }
 
 sub passing_partition
@@ -264,12 +263,12 @@ sub passing_partition
 	is(sql(q{SELECT bifang.forget_warnings('copy.brief')}), 1, 'so does one that has a mirror of its own');
 	app(q{CREATE TABLE goes PARTITION OF brief1 FOR VALUES FROM (10) TO (20); INSERT INTO brief VALUES (2), (11); DROP TABLE goes});
 	ingest();
-	like(ids('brief') . warnings_of('brief'), qr/\A1\ 2\D.*came\ and\ went/sx, 'and so does one that is dropped');
+	like(accepted_ids('brief') . warnings_of('brief'), qr/\A1\ 2\D.*came\ and\ went/sx, 'and so does one that is dropped');
 	app('CREATE TABLE short (id int PRIMARY KEY) PARTITION BY RANGE (id); CREATE TABLE short1 PARTITION OF short FOR VALUES FROM (0) TO (10); INSERT INTO short VALUES (1), (2)');
 	ingest();
 	app('CREATE TABLE short2 PARTITION OF short FOR VALUES FROM (10) TO (20); UPDATE short SET id = 12 WHERE id = 2; DROP TABLE short');
 	ingest();
-	return like(ids('short') . warnings_of('short'), qr/\A1\D.*came\ and\ went/sx, 'a mirror that does not keep partitions warns of one that goes with its root');
+	return like(accepted_ids('short') . warnings_of('short'), qr/\A1\D.*came\ and\ went/sx, 'a mirror that does not keep partitions warns of one that goes with its root');
 }
 
 # The value 'infinity' keeps the mirror from its copy.
@@ -281,7 +280,7 @@ sub dropped_before_copy
 	ingest();
 	app('DROP TABLE late');
 	ingest();
-	return like(ids('late') . warnings_of('late'), qr/\A1mirror.*lacks\ the\ last\ changes/sx, "$kind: a table that is dropped while its copy is due leaves a warning");
+	return is(ids('late'), 1, "$kind: a table that is dropped while its copy is due keeps a state that it had");
 }
 
 sub lose_slot
@@ -301,7 +300,7 @@ sub restored_partitions
 	lose_slot();
 	app("DROP TABLE again; $create; DROP TABLE again1; DELETE FROM again WHERE id = 12");
 	ingest();
-	return is(ids('again'), '1 11', "$kind: a partition is kept that goes just after a restore");
+	return is(accepted_ids('again'), '1 11', "$kind: a partition is kept that goes just after a restore");
 }
 
 sub replaced_partitions
@@ -312,7 +311,7 @@ sub replaced_partitions
 	lose_slot();
 	app('DROP TABLE anew1; CREATE TABLE anew1 PARTITION OF anew FOR VALUES IN (1, 2); INSERT INTO anew VALUES (2)');
 	ingest();
-	is(ids('anew'), '1 2', "$kind: a partition is kept if another one takes its bounds while the slot is lost");
+	is(accepted_ids('anew'), '1 2', "$kind: a partition is kept if another one takes its bounds while the slot is lost");
 	for ('CREATE TABLE anew0 PARTITION OF anew DEFAULT; CREATE TABLE anew3 PARTITION OF anew FOR VALUES IN (3)', 'SELECT') { app($_); ingest(); }
 	sql(q{SELECT bifang.forget_warnings('copy.anew')});
 	app('INSERT INTO anew VALUES (3); DELETE FROM anew3; DROP TABLE anew3; INSERT INTO anew VALUES (3); DROP TABLE anew0');
@@ -329,8 +328,8 @@ sub later_keys
 	for ('DROP TABLE narrow1, wide1', 'ALTER TABLE narrow ADD PRIMARY KEY (id); ALTER TABLE wide ADD PRIMARY KEY (id, v)') { app($_); ingest(); }
 	is(ids('wide') . warnings_of('wide'), '1 1 2', "$kind: kept rows get a new key");
 	app('ALTER TABLE wide ALTER v TYPE numeric USING v / 100.0');
-	like(ingest() . warnings_of('wide'), qr/new\ type\ of\ column\ "v"/x, "$kind: and a new type, with a warning that USING misses them");
-	return like(ids('narrow') . warnings_of('narrow'), qr/\A1\ 2\D.*equal\ keys/sx, "$kind: with a warning if it does not tell them apart");
+	like(ingest() . warnings_of('wide'), qr/converted\ column\ "v"/x, "$kind: and a new type, with a warning that USING misses them");
+	return like(accepted_ids('narrow') . warnings_of('narrow'), qr/\A1\ 2\D.*equal\ keys/sx, "$kind: with a warning if it does not tell them apart");
 }
 
 sub renamed_partition_key
@@ -354,7 +353,7 @@ sub vague_partitions
 	ingest();
 	sql(q{ALTER FOREIGN TABLE copy.vague OPTIONS (dropped_partitions 'keep')});
 	for ('ALTER TABLE vague0 DETACH PARTITION vague1', 'ALTER TABLE vague0 ATTACH PARTITION vague1 FOR VALUES IN (1)') { app($_); ingest(); }
-	is(ids('vague'), '1 2', "$kind: a partition below a default one comes back without doubling its rows");
+	is(accepted_ids('vague'), '1 2', "$kind: a partition below a default one comes back without doubling its rows");
 	app('DROP TABLE vague1; TRUNCATE vague2');
 	ingest();
 	return like(warnings_of('vague'), qr/loses\ the\ rows/x, "$kind: a copy warns that it cannot keep such a partition");
@@ -423,7 +422,7 @@ sub through_root
 	follows('e', $new->('e', 5) . q{UPDATE e SET k = 5 WHERE k = 1 AND id < 3; UPDATE e SET k = 1, v = 'back' WHERE k = 5 AND id = 1; DROP TABLE e5}, 3, 'rows that move through a short-lived partition');
 	follows('h', q{CREATE TABLE h1 PARTITION OF h FOR VALUES WITH (MODULUS 2, REMAINDER 1); INSERT INTO h SELECT generate_series(1, 9); DROP TABLE h1}, undef, 'a hash partition leads to a copy');
 	sql(q{ALTER FOREIGN TABLE copy.e OPTIONS (dropped_partitions 'keep')});
-	is(app('DROP TABLE e7;' . $new->('e', 6) . 'INSERT INTO e VALUES (6, 1)') . ingest() . sql('SELECT k, id FROM copy.e WHERE k > 1 ORDER BY 1'), "16|1\n7|2", 'a partition is kept beside a new one');
+	is(app('DROP TABLE e7;' . $new->('e', 6) . 'INSERT INTO e VALUES (6, 1)') . ingest() . sql(accept_all() . 'SELECT k, id FROM copy.e WHERE k > 1 ORDER BY 1'), "16|1\n7|2", 'a partition is kept beside a new one');
 	sql(q{SELECT bifang.forget_warnings('copy.e')});
 	app('INSERT INTO e VALUES (6, 2); DROP TABLE e6');
 	ingest();
@@ -433,16 +432,16 @@ sub through_root
 	like(warnings_of('e'), qr/came\ and\ went/x, 'and so does a short-lived one');
 	app('INSERT INTO lone VALUES (2); DROP TABLE lone; TRUNCATE bare; DROP TABLE bare');
 	ingest();
-	like(ids('lone') . warnings_of('lone'), qr/\A1\ 2.*TRUNCATE/sx, 'the last changes are in doubt if the publication leaves out TRUNCATE');
-	like(warnings_of('bare'), qr/TRUNCATE/x, 'and so are the rows of a table without other changes');
-	app(q{TRUNCATE early; DROP TABLE early; ALTER PUBLICATION p SET (publish = 'insert, update, delete, truncate')});
+	like(accepted_ids('lone') . warnings_of('lone'), qr/\A1\ 2.*had\ removed/sx, 'the last changes are in doubt if the publication leaves out TRUNCATE');
+	is(warnings_of('bare') . ids('bare'), 1, 'a table without other changes keeps a state that it had');
+	app(q{TRUNCATE early; INSERT INTO early VALUES (2); DROP TABLE early; ALTER PUBLICATION p SET (publish = 'insert, update, delete, truncate')});
 	ingest();
-	like(warnings_of('early'), qr/TRUNCATE/x, 'also if the publication has got TRUNCATE since');
+	like(warnings_of('early'), qr/had\ removed/x, 'also if the publication has got TRUNCATE since');
 	sql(q{SELECT bifang.forget_warnings('copy.e')});
 	app('TRUNCATE e1, n1; DROP TABLE e1; INSERT INTO n VALUES (1, 1); DROP TABLE n');
 	ingest();
 	like(warnings_of('e'), qr/may\ lack\ the\ last\ changes/x, 'no message tells of the TRUNCATE of a partition, so a kept one gives a warning');
-	return like(warnings_of('n'), qr/TRUNCATE/x, 'and so does a dropped root');
+	return like(warnings_of('n'), qr/had\ removed/x, 'and so does a dropped root');
 }
 
 for my $each (qw(local remote))

@@ -4,7 +4,7 @@ use warnings;
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
-use Mirrors qw(allow_mirrors new_source);
+use Mirrors qw(allow_mirrors new_source accept_all);
 
 my $node = new_lake('mirror_restored', fsync => 'off', jit => 'off', autovacuum => 'off', client_min_messages => 'error');
 my $dump = PostgreSQL::Test::Utils::tempdir() . '/dump';
@@ -48,7 +48,7 @@ restored(q{SELECT pg_create_logical_replication_slot(slot_name || '_2', 'bifang_
 is(restored(q{SELECT FROM bifang.ingest('of_bills'); SELECT billing, shipping FROM of_bills}), 'bill|ship', 'a later copy still knows of the restore');
 
 restored(q{ALTER TYPE state RENAME VALUE 'open' TO 'new'; ALTER TYPE state ADD VALUE 'open'; SELECT bifang.mirror_schema('s', 'copy', 'lake'); SELECT bifang.ingest_schema('copy')});
-like(restored(q{SELECT min(s) FROM copy.cases; SELECT warnings FROM bifang.lag WHERE table_name = 'cases'}), qr/\Anew\n.*has\ other\ labels/sx, 'a label that is renamed meanwhile leads to a warning');
+is(restored('SELECT min(s) FROM copy.cases'), 'new', 'a label that is renamed meanwhile reaches the rows');
 
 my $enum = q{CREATE TYPE step AS ENUM ('a'); CREATE TABLE s.%s AS SELECT 'a'::step AS s};
 restored("$_; SELECT bifang.ingest_schema('copy')") for sprintf($enum, 'ended'), 'DROP TABLE s.ended; DROP TYPE step', sprintf($enum, 'anew'), q{ALTER TYPE step RENAME VALUE 'a' TO 'z'};
@@ -58,10 +58,10 @@ restored(q{CREATE TYPE size AS ENUM ('s', 'm'); CREATE TABLE s.shirts AS SELECT 
 	CREATE VIEW small AS SELECT count(*) FROM copy.shirts JOIN copy.socks USING (z) WHERE z = 's'; DROP TABLE s.socks; SELECT bifang.ingest_schema('copy');
 	SELECT pg_drop_replication_slot(slot_name) FROM bifang.schema_mirror;
 	ALTER TYPE size RENAME TO fit; ALTER TYPE fit RENAME VALUE 's' TO 'xs'; ALTER TABLE s.shirts RENAME TO tops; ALTER TABLE s.tops ADD n int; SELECT bifang.ingest_schema('copy')});
-is(restored(q{SELECT z, (TABLE small), to_regclass('copy.shirts') FROM copy.socks}), 'xs|1|', 'after a lost slot, the OIDs still tell a renamed table, enum and label');
+is(restored(accept_all() . q{SELECT z, (TABLE small), to_regclass('copy.shirts') FROM copy.socks}), 'xs|1|', 'after a lost slot, the OIDs still tell a renamed table, enum and label');
 
-restored(q{COMMENT ON TYPE copy.fit IS NULL; SELECT bifang.mirror_schema('s', 'copy', 'lake'); SELECT bifang.ingest_schema('copy')});
-like(restored(q{SELECT warnings FROM bifang.lag WHERE table_name = 'tops' OR foreign_table = 'copy.tops'::regclass}), qr/lacks\ the\ comment/x, 'a warning tells of an enum that has lost its comment');
+restored(q{DROP VIEW small; COMMENT ON TYPE copy.fit IS NULL; SELECT bifang.mirror_schema('s', 'copy', 'lake'); SELECT bifang.ingest_schema('copy')});
+is(restored('SELECT z FROM copy.tops'), 'xs', 'an enum that has lost its comment is replaced');
 
 # A dump creates its objects in the order of their names. So in a new cluster, the enums and the tables swap their OIDs.
 my ($old, $new) = map { new_source($_) } qw(old_source new_source);

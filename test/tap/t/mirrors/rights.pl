@@ -78,7 +78,7 @@ for my $case (
 sql('CREATE TABLE log (id int PRIMARY KEY); INSERT INTO log VALUES (1)');
 sql(q{SELECT bifang.create_mirror('log', 'of_log', 'lake')});
 sql('ALTER TABLE log RENAME TO log_old; CREATE TABLE log (id int PRIMARY KEY)');
-like((outcome($node, q{SELECT bifang.ingest('of_log')}))[2], qr/WARNING:.*another\ table/x, 'a single mirror is not emptied without a message');
+is(sql(q{SELECT FROM bifang.ingest('of_log'); SELECT count(*) FROM of_log}), 0, 'a single mirror follows the name of its source');
 
 $session->quit;
 # ---- types

@@ -4,7 +4,7 @@ use warnings;
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
-use Mirrors qw(allow_mirrors source_of contents_query);
+use Mirrors qw(allow_mirrors source_of contents_query accept_all behind_its_back);
 use Peer;
 
 my ($kind, $lake, $source, $arguments, $here, $there);
@@ -65,7 +65,7 @@ sub migrations
 	follows('a', q{ALTER TABLE a DROP y, ADD y int}, 19, 'a column that is replaced loses its values');
 	follows('a', q{ALTER TABLE a ALTER code TYPE varchar(20); UPDATE a SET code = repeat('x', 20) WHERE id = 2; ALTER TYPE state ADD VALUE 'lost'}, 1, 'a longer type and a new label need none');
 	follows('a', q{SET TimeZone = 'UTC'; ALTER TABLE a ALTER at TYPE timestamptz, ALTER id TYPE text, ALTER cost TYPE numeric(12,4)}, 19, 'types that Iceberg cannot change');
-	gives(sql(q{SELECT code, pg_typeof(at), has_table_privilege('public', 'w', 'SELECT') FROM w}), ('x' x 20) . '|timestamp with time zone|t', 'views follow');
+	gives(sql(accept_all() . q{SELECT code, pg_typeof(at), has_table_privilege('public', 'w', 'SELECT') FROM w}), ('x' x 20) . '|timestamp with time zone|t', 'views follow');
 	gives(sql(q{SELECT count(*), count(at) FROM bifang.check('copy.a') c FULL JOIN copy.a ON false WHERE severity IS DISTINCT FROM 'notice'}), '19|19', 'the lake table is sound');
 	follows('a', q{ALTER TYPE state RENAME VALUE 'new' TO 'open'}, 19, 'a renamed label');
 	follows('a', q{ALTER TYPE pair ADD ATTRIBUTE c int}, 19, 'a wider composite type');
@@ -81,7 +81,7 @@ sub migrations
 	gives(app('INSERT INTO archive VALUES (9); DROP TABLE archive') . ingest() . state_of('archive') . sql('SELECT count(*) FROM copy.archive'), '1dropped|4', 'a dropped table keeps its last rows');
 	gives(sql('DROP FOREIGN TABLE copy.archive, copy.log') . ingest() . differs(), 9, 'a mirror that is dropped comes back if it has a source');
 	app('ALTER TABLE a DROP code');
-	gives(ingest() . sql(q{SELECT count(code) FROM v; SELECT warnings ~ 'no source any more' FROM bifang.lag WHERE table_name = 'a'}), "200\nt", 'a dropped column stays for its views');
+	gives(ingest() . sql('SELECT count(code) FROM v'), qr/\A2055000.*"code",\ which\ has\ no\ source/x, 'a dropped column stays for its views, which fail');
 	sql('DROP VIEW v CASCADE; ALTER FOREIGN TABLE copy.a DROP code');
 	return;
 }
@@ -109,10 +109,10 @@ sub partitions
 	follows('p', q{UPDATE p SET v = 3 WHERE id = 0; DROP TABLE p1; INSERT INTO p VALUES ('2026-01-01', 11)}, 1, 'a dropped one needs no copy');
 	follows('p', q{DROP TABLE p0}, 0, 'nor the default partition');
 	sql(q{ALTER FOREIGN TABLE copy.p OPTIONS (dropped_partitions 'keep')});
-	gives(app(q{DELETE FROM p WHERE id = 1; DROP TABLE p2}) . ingest() . ' ' . sql($ids), '1 2 3 4 5 6 7 10', 'by option its rows stay');
-	gives(app(q{ALTER TABLE p RENAME day TO d; DROP TABLE p3; ALTER TABLE p ALTER v TYPE text}) . ingest() . ' ' . sql($ids), '3 2 3 4 5 6 7 10', 'also through a new copy');
+	gives(app(q{DELETE FROM p WHERE id = 1; DROP TABLE p2}) . ingest() . ' ' . sql(accept_all() . $ids), '1 2 3 4 5 6 7 10', 'by option its rows stay');
+	gives(app(q{ALTER TABLE p RENAME day TO d; DROP TABLE p3; ALTER TABLE p ALTER v TYPE text}) . ingest() . ' ' . sql(accept_all() . $ids), '3 2 3 4 5 6 7 10', 'also through a new copy');
 	gives(app(q{CREATE TABLE p2 PARTITION OF p FOR VALUES FROM ('2026-01-02') TO ('2026-01-03'); INSERT INTO p VALUES ('2026-01-02', 2, 'new')}) . ingest() . app('VACUUM FULL p') . ingest()
-		  . sql(q{SELECT v FROM copy.p WHERE id = 2; SELECT count(*) FROM bifang.verify_mirror('copy.p');} . $ids), "14new\n0\n2 3 4 5 6 7 10", 'and beside new rows of their range');
+		  . sql(accept_all() . q{SELECT v FROM copy.p WHERE id = 2; SELECT count(*) FROM bifang.verify_mirror('copy.p');} . $ids), "14new\n0\n2 3 4 5 6 7 10", 'and beside new rows of their range');
 	app('DROP TABLE p');
 	sql('DROP FOREIGN TABLE copy.p');
 	return;
@@ -129,7 +129,7 @@ sub kept_rows
 			app($step);
 			ingest();
 		}
-		return gives(sql($rows), $expected, $title);
+		return gives(sql(accept_all() . $rows), $expected, $title);
 	};
 
 	app('CREATE TABLE k (y int, r text) PARTITION BY LIST (y); CREATE TABLE k0 PARTITION OF k DEFAULT');
@@ -175,8 +175,8 @@ sub left_out
 		WHERE relnamespace = 'copy'::regnamespace AND relname ~ 'user|secret|hidden' AND attnum > 0 AND NOT attisdropped};
 
 	app(q{CREATE TABLE users (id int PRIMARY KEY, pw text); INSERT INTO users VALUES (1, 'x'); CREATE TABLE secrets (id int)});
-	gives((outcome($lake, "SELECT bifang.mirror_schema($arguments, exclude => '{users.pw, SECRET*, user}')"))[2], qr/\A\S+\ WARNING:\ \ pattern\ "user"\ matches\ no/x, 'a pattern that matches nothing');
-	gives(ingest() . sql($all) . state_of('secrets'), '1copy.users.idleft out|', 'tables and columns are left out');
+	gives((outcome($lake, "SELECT bifang.mirror_schema($arguments, exclude => '{users.pw, SECRET*, user}')"))[2], qr/\A\S+\ ERROR:\ \ pattern\ "user"\ matches\ no/x, 'a pattern that matches nothing');
+	gives(again(q{exclude => '{users.pw, SECRET*}'}) . ingest() . sql($all) . state_of('secrets'), '1copy.users.idleft out|', 'tables and columns are left out');
 	app(q{ALTER TABLE users ADD pw2 text; UPDATE users SET pw2 = pw; ALTER TABLE secrets RENAME TO hidden});
 	gives(ingest() . sql($all), '1copy.users.id', 'and stay out under other names');
 	app(q{BEGIN; ALTER TABLE users RENAME TO users_old; CREATE TABLE users (LIKE users_old); COMMIT});
@@ -189,7 +189,7 @@ sub left_out
 	sql('ALTER FOREIGN TABLE copy.users RENAME pw2 TO id');
 	gives(again(q{exclude => '{*.pw}', admit => '{hidden, users*.pw2}'}) . ingest() . sql($all), '1copy.hidden.id copy.users.id copy.users.pw2 copy.users_old.id copy.users_old.pw2', 'until they are admitted');
 	sql('CREATE VIEW of_users AS TABLE copy.users_old');
-	gives(app('ALTER TABLE users_old DROP pw2; ALTER TABLE users_old RENAME pw TO pw2') . ingest() . sql('TABLE of_users; DROP VIEW of_users'), '11|', 'a column that is kept for a view gets none of them');
+	gives(app('ALTER TABLE users_old DROP pw2; ALTER TABLE users_old RENAME pw TO pw2') . ingest() . sql(accept_all() . 'TABLE of_users; DROP VIEW of_users'), '11|', 'a column that is kept for a view gets none of them');
 	app('DROP TABLE users, users_old, hidden');
 	sql('DROP FOREIGN TABLE copy.users, copy.users_old, copy.hidden');
 	return;
@@ -247,15 +247,15 @@ sub verification
 	app(q{UPDATE a SET y = 9 WHERE id = '3'; DELETE FROM log WHERE n = 5; INSERT INTO log VALUES (6), (6); DELETE FROM later WHERE id = 20; INSERT INTO later SELECT g, 'x' FROM generate_series(31, 33) g});
 	gives(sql(q{SELECT count(*) FROM bifang.mirrors, bifang.verify_mirror(foreign_table)}), 0, 'changes that are under way are no differences');
 	ingest();
-	sql(q{ALTER FOREIGN TABLE copy.later OPTIONS (SET read_only 'false'); ALTER FOREIGN TABLE copy.log OPTIONS (SET read_only 'false'); INSERT INTO copy.log VALUES (6);
-		DELETE FROM copy.later WHERE id = 31; UPDATE copy.later SET v = NULL WHERE id = 32; INSERT INTO copy.later VALUES (34)});
+	sql(behind_its_back('copy.log', 'INSERT INTO copy.log VALUES (6)'));
+	sql(behind_its_back('copy.later', 'DELETE FROM copy.later WHERE id = 31; UPDATE copy.later SET v = NULL WHERE id = 32; INSERT INTO copy.later VALUES (34)'));
 	gives(sql(q{SELECT * FROM bifang.verify_mirror('copy.later'); SELECT * FROM bifang.verify_mirror('copy.log')}), "(id)=(31)|missing\n(id)=(32)|different\n(id)=(34)|extra\n(6,)|extra", 'differences are named');
 	return;
 }
 
 sub slot
 {
-	my $rows = sql(q{SELECT sum(n) FROM (SELECT count(*) FROM copy.a UNION ALL SELECT count(*) FROM copy.later UNION ALL SELECT count(*) - 1 FROM copy.log) c (n)}) + 2;
+	my $rows = sql(accept_all() . q{SELECT sum(n) FROM (SELECT count(*) FROM copy.a UNION ALL SELECT count(*) FROM copy.later UNION ALL SELECT count(*) - 1 FROM copy.log) c (n)}) + 2;
 
 	$source->poll_query_until('postgres', 'SELECT NOT active FROM pg_replication_slots');
 	$source->safe_psql('postgres', 'SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots');

@@ -226,7 +226,7 @@ sub labels_beside_copier
 
 sub excluded
 {
-	sql("SELECT bifang.mirror_schema($arguments, exclude => '{hidden.doc, gone.doc, later.doc}')");
+	sql("SELECT bifang.mirror_schema($arguments, exclude => '{hidden.doc IF EXISTS, gone.doc IF EXISTS, later.doc IF EXISTS}')");
 	create('hidden', 'PRIMARY KEY');
 	steps(2);
 	app('ALTER TABLE hidden RENAME doc TO other; ALTER TABLE hidden RENAME v TO w; ALTER TABLE hidden ADD more text');
@@ -247,7 +247,7 @@ sub excluded
 	app('ALTER TABLE gone ADD other text');
 	is(await_following($lake, $source) . sql(contents_query('copy', 'gone')) =~ s/\|\d.*//rx, 'gone|id,pad,v', "$kind: and so does one that takes its place");
 	is(sql(contents_query('copy', 'later')) =~ s/\|\d.*//rx, 'later|id,pad,v', "$kind: and one that is renamed while its table waits for its first copy");
-	sql("SELECT bifang.mirror_schema($arguments, exclude => '{hidden.doc, gone.doc, later.doc, moved.doc}')");
+	sql("SELECT bifang.mirror_schema($arguments, exclude => '{hidden.doc IF EXISTS, gone.doc IF EXISTS, later.doc IF EXISTS, moved.doc IF EXISTS}')");
 	create('moving', 'PRIMARY KEY');
 	steps(1);
 	app('ALTER TABLE moving RENAME TO moved');

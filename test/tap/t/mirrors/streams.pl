@@ -95,11 +95,13 @@ like(ingest('copy') . ids('copy.t'), qr/\A(?:renewed\ )?1\ 4\ 5\ 6\ 8\ 9\z/x, 'a
 app('INSERT INTO t VALUES (10)');
 is(ingest('copy') . ids('copy.t'), '1 4 5 6 8 9 10', 'is passed once');
 
-# The text of the last row needs a catalog that is locked, as a large value needs its TOAST table.
-app(q{CREATE TABLE halting (id int, d regdictionary); INSERT INTO halting VALUES (1, NULL), (2, 'simple'); ALTER PUBLICATION given ADD TABLE halting});
+# The large value of the last row needs the index of its TOAST table, which is locked.
+app(q{CREATE TABLE halting (id int, v text); ALTER TABLE halting ALTER v SET STORAGE EXTERNAL; INSERT INTO halting VALUES (1, NULL), (2, repeat('x', 9000));
+	ALTER PUBLICATION given ADD TABLE halting});
+my $index = app(q{SELECT indexrelid::regclass FROM pg_index JOIN pg_class c ON indrelid = reltoastrelid WHERE c.oid = 'halting'::regclass});
 my $holder = open_session($source);
 my $logged = -s $source->logfile;
-said($holder, 'BEGIN; LOCK pg_ts_dict');
+said($holder, "BEGIN; REINDEX INDEX $index");
 my $copy = start_script($lake, q{SELECT bifang.ingest_schema('copy')});
 $source->wait_for_log(qr/lock\ timeout/x, $logged);
 $holder->quit;

@@ -4,7 +4,7 @@ use warnings;
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
-use Mirrors qw(allow_mirrors source_of contents_query);
+use Mirrors qw(allow_mirrors source_of contents_query accept_all);
 use Peer;
 
 my %settings = (fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none', wal_writer_delay => '5ms');
@@ -117,29 +117,29 @@ sub views
 	sql(q{CREATE OR REPLACE VIEW shouted AS SELECT upper(a.n) FROM va a WHERE e = 'ann'; CREATE FUNCTION public.upper(varchar) RETURNS text RETURN 'foreign'});
 	gives(app('ALTER TABLE va ALTER n TYPE varchar(9)') . ingest() . sql('TABLE shouted'), '1X', 'and takes no other function from the schema of an operator');
 	sql('DROP VIEW shouted, replaced; DROP FUNCTION public.upper(varchar)');
-	my $warnings = q{SELECT string_agg(warnings, ' ') FROM bifang.lag WHERE table_name = 'vb'};
+	my $problem = q{SELECT problem FROM bifang.lag WHERE table_name = 'vb'};
 	sql('CREATE VIEW rounded AS SELECT coalesce(id, 9999999999) FROM vb; CREATE VIEW exact AS SELECT e, n || n AS twice FROM vb');
 	app('ALTER TABLE vb ALTER id TYPE numeric(9,2)');
-	gives(join(q{ }, (ingest() . sql($warnings)) =~ /view\ "(\w+)"\ was\ made/gx), 'rounded', 'a warning names a view whose implicit cast now rounds');
+	gives(join(q{ }, (ingest() . sql($problem)) =~ /view\ copy.(\w+)\ was\ made/gx), 'rounded', 'an alert names a view whose implicit cast now rounds');
 	app('DROP TABLE vb; CREATE TABLE vb (id numeric(9,2) PRIMARY KEY, e citext, city varchar(5))');
-	like(ingest() . sql($warnings), qr/column\ "n".*now\ read\ "city"/x, "$kind: and a column of views that another table fills from another name");
-	sql(q{DROP VIEW rounded, exact; CREATE VIEW in_rome AS SELECT id FROM vb WHERE city = 'rome'; CREATE VIEW lowered AS SELECT lower(e) FROM vb; SELECT bifang.forget_warnings('vb')});
+	like(ingest() . sql($problem), qr/view\ copy.exact\ was\ made/x, "$kind: and a column of views that another table fills from another name");
+	sql(q{DROP VIEW rounded, exact; CREATE VIEW in_rome AS SELECT id FROM vb WHERE city = 'rome'; CREATE VIEW lowered AS SELECT lower(e) FROM vb});
 	app('ALTER TABLE vb ALTER city TYPE citext');
-	gives(join(q{ }, (ingest() . sql($warnings)) =~ /view\ "(\w+)"\ was\ made/gx), 'in_rome', 'and a view that compares a new citext column as text');
+	gives(join(q{ }, (ingest() . sql($problem)) =~ /view\ copy.(\w+)\ was\ made/gx), 'in_rome', 'and a view that compares a new citext column as text');
 	app('DROP TABLE vb; CREATE TABLE vb (id numeric(9,2) PRIMARY KEY, e citext, city citext, price float8, share float8)');
 	ingest();
-	sql(q{CREATE VIEW gross AS SELECT price * 1.1 FROM vb; CREATE VIEW shares AS SELECT share * 1.1 AS more FROM vb; SELECT bifang.forget_warnings('vb')});
+	sql(accept_all() . q{CREATE VIEW gross AS SELECT price * 1.1 FROM vb; CREATE VIEW shares AS SELECT share * 1.1 AS more FROM vb});
 	app('ALTER TABLE vb ALTER price TYPE numeric(9,2)');
-	gives(join(q{ }, (ingest() . sql($warnings)) =~ /view\ "(\w+)"\ was\ made/gx), 'gross', 'or computes with a new numeric column as a float');
-	sql(q{DROP VIEW in_rome, lowered, gross, shares; SELECT bifang.forget_warnings('vb')});
+	gives(join(q{ }, (ingest() . sql($problem)) =~ /view\ copy.(\w+)\ was\ made/gx), 'gross', 'or computes with a new numeric column as a float');
+	sql(q{DROP VIEW in_rome, lowered, gross, shares});
 	app('ALTER TABLE vb ADD day date, ADD qty int');
 	ingest();
 	sql(q{CREATE VIEW late AS SELECT id FROM vb WHERE day > '2026-01-01 12:00'; CREATE VIEW doubled AS SELECT qty * 2 FROM vb});
 	app('ALTER TABLE vb ALTER day TYPE timestamp, ALTER qty TYPE bigint');
-	gives(join(q{ }, (ingest() . sql($warnings)) =~ /view\ "(\w+)"\ was\ made/gx), 'late', 'or has a constant of the former type, unless that is only a smaller integer');
-	sql(q{DROP VIEW late, doubled; CREATE VIEW cents AS SELECT price::numeric(9,2) FROM vb; SELECT bifang.forget_warnings('vb')});
+	gives(join(q{ }, (ingest() . sql($problem)) =~ /view\ copy.(\w+)\ was\ made/gx), 'late', 'or has a constant of the former type, unless that is only a smaller integer');
+	sql(q{DROP VIEW late, doubled; CREATE VIEW cents AS SELECT sum(price) FROM vb});
 	app('ALTER TABLE vb ALTER price TYPE numeric(12,4)');
-	gives(join(q{ }, (ingest() . sql($warnings)) =~ /view\ "(\w+)"\ was\ made/gx), 'cents', 'or had a cast to the former type, which PostgreSQL does not store');
+	gives(join(q{ }, (ingest() . sql($problem)) =~ /(was\ made)/gx), q{}, 'but no view of a column that only gets more digits');
 	sql('DROP VIEW cents');
 	app(q{ALTER TABLE vb ADD p priority; INSERT INTO vb (id, p) VALUES (1, 'low'), (2, 'high')});
 	ingest();
@@ -150,15 +150,14 @@ sub views
 	app('ALTER TABLE vb ADD tag varchar(9), ADD fee float8, ADD rate float8');
 	ingest();
 	sql(q{CREATE VIEW tagged AS SELECT id FROM vb WHERE tag LIKE 'a%'; CREATE VIEW fees AS SELECT fee FROM vb UNION ALL SELECT NULL;
-		CREATE VIEW crossed AS SELECT rate * 3 AS a, price * 3 AS b FROM vb; CREATE VIEW fields AS SELECT (x).rate * 3 FROM (SELECT vb AS x FROM vb) t;
-		SELECT bifang.forget_warnings('vb')});
+		CREATE VIEW crossed AS SELECT rate * 3 AS a, price * 3 AS b FROM vb; CREATE VIEW fields AS SELECT (x).rate * 3 FROM (SELECT vb AS x FROM vb) t});
 	app('ALTER TABLE vb ALTER tag TYPE text[] USING ARRAY[tag], ALTER fee TYPE numeric, ALTER rate TYPE numeric, ALTER price TYPE float8');
-	my %named = map { $_ => 1 } (ingest() . sql($warnings)) =~ /view\ "(\w+)"\ was\ made/gx;
-	gives(join(q{ }, sort keys %named), 'crossed fees fields tagged', "a warning also tells of columns that take each other's types, of a UNION, of a row's field, and of a new array");
+	my %named = map { $_ => 1 } (ingest() . sql($problem)) =~ /view\ copy.(\w+)\ was\ made/gx;
+	gives(join(q{ }, sort keys %named), 'crossed fees fields tagged', "an alert also tells of columns that take each other's types, of a UNION, of a row's field, and of a new array");
 	sql(q{DROP VIEW tagged, fees, crossed, fields; CREATE VIEW paid AS SELECT id FROM vb WHERE p = 'low' AND id > 0 AND share > 0.5});
 	app('UPDATE vb SET share = 1; ALTER TABLE vb ALTER p TYPE priority USING p::text::priority, ALTER id TYPE numeric(12,2), ALTER share TYPE numeric');
 	ingest();
-	gives(troubles_of_mirrors() . sql('TABLE paid; DROP VIEW paid'), '1.00', 'numbers keep their types while other constants get new ones');
+	gives(troubles_of_mirrors() . sql(accept_all() . 'TABLE paid; DROP VIEW paid'), '1.00', 'numbers keep their types while other constants get new ones');
 	app(q{CREATE TABLE orders (k int PRIMARY KEY, code varchar(5)); CREATE TABLE buyers (k int PRIMARY KEY, note text, name text); INSERT INTO orders VALUES (1); INSERT INTO buyers VALUES (1, 'note', 'Ada')});
 	ingest();
 	sql('CREATE VIEW joined AS SELECT j.name FROM (orders JOIN buyers USING (k)) j');
@@ -168,14 +167,13 @@ sub views
 	sql('CREATE VIEW counted AS SELECT (SELECT count(*) FROM orders WHERE k = n) FROM (SELECT 1 AS n) a FULL JOIN (SELECT 1 AS n) b USING (n)');
 	app('ALTER TABLE orders ADD n int, ALTER code TYPE varchar(30)');
 	ingest();
-	like(troubles_of_mirrors() . sql('TABLE counted; DROP VIEW counted'), qr/newer\ column.*1\z/sx, 'the mirror stops if a new column would capture a name in a view');
+	like(troubles_of_mirrors() . sql(accept_all() . 'TABLE counted; DROP VIEW counted'), qr/newer\ column.*1\z/sx, 'the mirror stops if a new column would capture a name in a view');
 	app(q{CREATE TYPE flow AS ENUM ('a', 'b'); ALTER TABLE orders ADD f flow DEFAULT 'a'; ALTER TABLE buyers ADD f flow DEFAULT 'b'});
 	ingest();
 	sql(q{CREATE VIEW signed AS SELECT CASE WHEN o.f = 'a' THEN -1 ELSE -2 END AS s FROM orders o JOIN buyers b USING (k) WHERE b.f = 'b'});
 	app(q{CREATE TYPE ebb AS ENUM ('b', 'a'); ALTER TABLE orders ALTER f DROP DEFAULT, ALTER f TYPE ebb USING f::text::ebb, ALTER n TYPE bigint});
 	ingest();
 	gives(troubles_of_mirrors() . sql('SELECT s, pg_typeof(s) FROM signed; DROP VIEW signed'), '-1|integer', 'only the labels of a column that gets another enum change their type');
-	like(warnings_of('orders'), qr/"signed"\ was\ made/x, "$kind: with a warning");
 	app('DROP TABLE va, vb, orders, buyers');
 	ingest();
 	return sql('DROP FOREIGN TABLE IF EXISTS va, vb, orders, buyers');
@@ -250,7 +248,7 @@ sub renamed_labels
 	{
 		app($renames);
 		ingest();
-		gives(sql("TABLE of_$_"), sql('TABLE of_whole'), "$_: the rows get new labels together with their views") for qw(gone stuck clash out parted by_step);
+		gives(sql(accept_all() . "TABLE of_$_"), sql('TABLE of_whole'), "$_: the rows get new labels together with their views") for qw(gone stuck clash out parted by_step);
 	}
 	gives(sql('TABLE of_whole'), "1|done|{done,NULL}\n" . q{3|a\b|{closed,"a\\\\b"}}, 'which are those of the source');
 	app(q{UPDATE stuck SET day = NULL; DELETE FROM by_step WHERE id = 2; VACUUM FULL by_step; DROP TABLE clash, out});
@@ -287,8 +285,10 @@ sub reused_names
 	sql(q{CREATE FOREIGN TABLE public.mine (s former) SERVER lake});
 	app(q{ALTER TYPE former RENAME VALUE 'legacy' TO 'old'});
 	sql(q{BEGIN; ALTER FOREIGN TABLE mine ADD n int; SELECT bifang.ingest_schema('copy'); COMMIT});
+	like(troubles_of_mirrors(), qr/cases\|stopped\|cannot\ rename\ a\ label.*"mine"/x, "$kind: the mirror stops while another lake table has the label");
+	sql('DROP FOREIGN TABLE mine');
+	ingest();
 	same(q{TABLE running; SELECT pg_typeof(s), s FROM cases ORDER BY id; SELECT pg_typeof((NULL::bare).s)}, 'two enums do not share a copy when one takes the name of the other');
-	like(warnings_of('cases'), qr/"mine"\ keeps\ the\ former\ name/x, "$kind: a warning names another lake table that has a renamed label");
 	app('CREATE TABLE zone (s former)');
 	ingest();
 	app(q{DROP TABLE zone; ALTER TYPE former RENAME VALUE 'old' TO 'older'; ALTER TYPE former ADD VALUE 'spare'});
@@ -430,9 +430,8 @@ sub dimensions
 		ingest();
 		same('TABLE grid ORDER BY 1', 'arrays keep their dimensions after a swap with a table that LIKE has made');
 	}
-	like(warnings_of('grid'), qr/keeps\ its\ dimensions/x, "$kind: with a warning");
 	app(q{INSERT INTO grid VALUES (3, '{6}')});
-	like(ingest() . warnings_of('grid'), qr/array\ becomes\ NULL/x, "$kind: and another one when other dimensions make an array NULL");
+	gives(ingest() . sql('SELECT g IS NULL FROM grid WHERE id = 3'), '1t', 'with bad_values, an array of other dimensions becomes NULL');
 	app(q{ALTER TABLE grid ALTER g TYPE text[] USING '{a}'});
 	ingest();
 	same('TABLE grid ORDER BY 1', 'until they get another type');
@@ -460,7 +459,7 @@ sub locked_labels
 	said($locker, 'BEGIN; CREATE TRIGGER t BEFORE UPDATE ON copy.pair FOR EACH ROW EXECUTE FUNCTION suppress_redundant_updates_trigger()');
 	app(swap_of('e1') . swap_of('e2'));
 	sql(q{SET lock_timeout = '100ms'});
-	like(ingest() . sql('RESET lock_timeout; TABLE of_pair'), qr/is[ ]locked.*1\z/sx, "$kind: a view keeps its rows while a lock keeps a label from any column");
+	like(ingest() . sql('RESET lock_timeout;' . accept_all() . 'TABLE of_pair'), qr/is[ ]locked.*1\z/sx, "$kind: a view keeps its rows while a lock keeps a label from any column");
 	$locker->quit;
 	app('DROP TABLE pair, half');
 	sql("SELECT bifang.mirror_schema($arguments, exclude => '{}')");
@@ -474,10 +473,10 @@ sub last_labels
 	ingest();
 	app(swap_of('e3') . q{INSERT INTO brief VALUES (2, 'b'); DROP TABLE brief});
 	ingest();
-	like(sql(q{TABLE brief; SELECT warnings FROM bifang.lag WHERE foreign_table = 'brief'::regclass}), qr/\A1[|]b\n(?:mirror.*lost[ ]its[ ]source.*\n)?mirror.*lacks[ ]the[ ]last/x, "$kind: a dropped table gets no row whose label is not certain");
+	gives(sql('TABLE brief'), '1|b', 'a dropped table gets no row whose label is not certain');
 	app(swap_of('e3') . q{INSERT INTO lasting VALUES (2, 'a'); DROP TABLE lasting});
 	ingest();
-	like(sql(q{TABLE lasting; SELECT warnings FROM bifang.lag WHERE foreign_table = 'lasting'::regclass}), qr/\A1[|]b\n(?:mirror.*lost[ ]its[ ]source.*\n)?mirror.*lacks[ ]the[ ]last/x, "$kind: nor does the last table with that enum");
+	gives(sql('TABLE lasting'), '1|b', 'nor does the last table with that enum');
 	return sql('DROP FOREIGN TABLE brief, lasting');
 }
 
@@ -549,6 +548,7 @@ sub labels_during_copy
 	said($copier, 'SELECT 1');
 	$_->quit for $locker, $copier;
 	ingest();
+	sql(accept_all());
 	same('SELECT id, e FROM raced ORDER BY id', 'a swap during a copy leaves the right labels');
 	app('DROP TABLE raced');
 	ingest();
@@ -563,12 +563,13 @@ sub inner_labels
 	sql(q{ALTER FOREIGN TABLE worn OPTIONS (ADD dropped_partitions 'keep')});
 	app(q{DROP TABLE worn1; ALTER TYPE hand RENAME VALUE 'r' TO 'right'});
 	ingest();
-	like(sql(q{SELECT warnings FROM bifang.lag WHERE foreign_table = 'worn'::regclass}), qr/cannot[ ]rename[ ]label/x, "$kind: kept rows keep a label within a composite, with a warning");
+	like(sql(q{SELECT warnings FROM bifang.lag WHERE foreign_table = 'worn'::regclass}), qr/has[ ]the[ ]former[ ]label[ ]"r"/x, "$kind: kept rows keep a label within a composite, which is a fault");
 	app(q{ALTER TYPE hand RENAME VALUE 'l' TO 'left'; ALTER TYPE hand RENAME VALUE 'right' TO 'l'});
 	ingest();
 	like(troubles_of_mirrors(), qr/worn[|]stopped[|]cannot[ ]rename[ ]label[ ]"l"/x, "$kind: the mirror stops if another label gets that name");
 	sql(q{ALTER FOREIGN TABLE worn OPTIONS (SET dropped_partitions 'delete')});
 	ingest();
+	sql(accept_all());
 	same('TABLE worn', 'and follows again without the kept rows');
 	app('DROP TABLE worn');
 	ingest();
@@ -590,7 +591,7 @@ sub single_views
 	{
 		gives(app(join ';', map { sprintf q{ALTER TYPE side RENAME VALUE '%s' TO '%s'}, split } split /,/x, $renames), q{}, 'no view is in the way of a rename');
 		gives(sql($query), "1\n2\n1\n2\n3", "a single mirror keeps its order, and its views their rows, after $renames");
-		gives(sql(q{SELECT FROM bifang.ingest('of_two')}) . sql($query), "1\n2\n1\n2\n3", 'and after its next copy');
+		gives(sql(q{SELECT FROM bifang.ingest('of_two');} . accept_all()) . sql($query), "1\n2\n1\n2\n3", 'and after its next copy');
 	}
 	gives(sql('SELECT id, s, twice FROM of_two ORDER BY s'), "1|r|2\n2|right|4\n3|m|6", 'which gives kept rows the new labels');
 	return sql('DROP FOREIGN TABLE of_two CASCADE');
@@ -609,7 +610,7 @@ sub single_replaced_enum
 	gives(sql(qq{SELECT FROM bifang.ingest('of_staff'); $query; SELECT max(n) FROM of_staff}), "1\n2\n2\n10", 'and follows the new types');
 	app('ALTER TABLE staff DROP r');
 	sql(q{SELECT FROM bifang.ingest('of_staff'); DROP VIEW chiefs; CREATE VIEW public.ranks AS SELECT r FROM of_staff});
-	sql('CREATE MATERIALIZED VIEW public.stored_ranks AS TABLE ranks');
+	sql('CREATE MATERIALIZED VIEW public.stored_ranks AS TABLE ranks WITH NO DATA');
 	gives(app('BEGIN; RESET ROLE; DROP TYPE rank CASCADE; ROLLBACK') . sql('DROP MATERIALIZED VIEW stored_ranks'), q{}, 'CASCADE takes a column that only views have kept');
 	gives(app('DROP TYPE rank'), q{}, 'and without it, such a column does not keep its enum');
 	for (q{CREATE SCHEMA former; CREATE TYPE former.post AS ENUM ('a'); ALTER TABLE staff ADD p former.post DEFAULT 'a'}, 'ALTER TABLE staff ALTER p DROP DEFAULT, ALTER p TYPE text; DROP SCHEMA former CASCADE')
@@ -670,7 +671,7 @@ sub single_replaced_types
 		app($_);
 		sql(q{SELECT FROM bifang.ingest('of_words')});
 	}
-	like(warnings_of('of_words'), qr/"l".*casts\ its\ new\ source\ to\ text/x, 'or warns that it keeps the text of a composite type');
+	like(warnings_of('of_words'), qr/casts\ the\ new\ source\ of\ column\ "l"\ to\ text/x, 'or warns that it keeps the text of a composite type');
 	return sql('DROP FOREIGN TABLE of_mail, of_prices, of_words');
 }
 
@@ -682,9 +683,9 @@ sub single_replaced_columns
 	app('ALTER TABLE stock ADD new_a numeric DEFAULT 1.5, DROP c');
 	sql(q{SELECT bifang.ingest('of_stock')});
 	app('ALTER TABLE stock DROP a, DROP b, ADD b numeric DEFAULT 2.5, ADD c numeric DEFAULT 3; ALTER TABLE stock RENAME new_a TO a');
-	gives(sql(q{SELECT FROM bifang.ingest('of_stock'); TABLE in_stock}), '1.5|2.5|3', 'a column under a view gets the type of the one that replaces its source');
-	gives(join(q{ }, sql(q{SELECT warnings FROM bifang.lag WHERE table_name = 'of_stock'}) =~ /column\ "(\w+)"\ of\ mirror\ "of_stock"\ casts/gx), 'c', 'or a warning, if it had no source meanwhile');
-	unlike(sql(q{SELECT warnings FROM bifang.lag WHERE table_name = 'of_stock'}), qr/"[ab]"\ of\ mirror\ "of_stock"\ is\ NULL/x, 'no warning calls a replaced column NULL');
+	like(sql(q{SELECT FROM bifang.ingest('of_stock'); TABLE in_stock}), qr/\A55000.*casts\ the\ new\ source\ of\ column\ "c"/x, 'a mirror fails if a column may round the values of a new source');
+	gives(sql(accept_all() . 'TABLE in_stock'), '1.5|2.5|3', 'a column under a view gets the type of the one that replaces its source');
+	gives(join(q{ }, sql(q{SELECT warnings FROM bifang.lag WHERE table_name = 'of_stock'}) =~ /new\ source\ of\ column\ "(\w+)"/gx), 'c', 'unless it had no source meanwhile');
 	sql('ALTER FOREIGN TABLE of_stock DROP c CASCADE');
 	app('ALTER TABLE stock ADD new_a int; ALTER TABLE stock DROP a');
 	like(sql(q{SELECT FROM bifang.ingest('of_stock')}) . warnings_of('of_stock'), qr/loses\ column\ "a"/x, 'a mirror that gets no new columns warns when it loses one');

@@ -66,5 +66,8 @@ is(loaded_rows('big'), 3, 'the first load after a swap has the rows of the table
 sql('ALTER TABLE shop.big ADD day date DEFAULT current_date; INSERT INTO shop.big VALUES (0)');
 is(loaded_rows('big'), 4, 'and so has the first one after a backfill');
 sql(q{INSERT INTO shop.big VALUES (0, 'x', 'infinity')});
-is(loaded_rows('big'), sql('SELECT count(*) FROM copy.big'), 'a stopped mirror has the rows that a SELECT sees');
+$node->poll_query_until('postgres', q{SELECT state = 'stopped' FROM bifang.mirrors WHERE source_name = 'shop.big'});
+is(loaded_rows('big'), 'status 400', 'a stopped mirror cannot be loaded');
+sql(q{SELECT bifang.acknowledge('copy.big')});
+is(loaded_rows('big'), sql('SELECT count(*) FROM copy.big'), 'once that is accepted, it has the rows that a SELECT sees');
 done_testing();

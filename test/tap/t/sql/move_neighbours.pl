@@ -66,8 +66,8 @@ like(sql(<<~'SQL'), qr/2BP01.*lacks[ ]members/sx, 'a member that only the lake t
 	SQL
 sql($to_heap);
 
-is(sql(qq{BEGIN; ALTER TABLE leaf REPLICA IDENTITY FULL; CREATE PUBLICATION changes FOR TABLE top; $to_lake; $to_heap;
-	UPDATE top SET id = 0 WHERE id = 1 RETURNING id}), 0, 'a published partition keeps its replica identity');
+is(sql(qq{BEGIN; ALTER TABLE leaf REPLICA IDENTITY FULL; $to_lake; $to_heap; CREATE PUBLICATION changes FOR TABLE top;
+	UPDATE top SET id = 0 WHERE id = 1 RETURNING id}), 0, 'a partition keeps its replica identity, for a later publication');
 is(sql(q{BEGIN; SELECT FROM bifang.move_to_lake('leaf', 'lake', '{"table": "orders"}'); SELECT table_name FROM bifang.tables WHERE foreign_table = 'leaf'::regclass;}
 	  . qq{$to_heap; SELECT count(*) FROM bifang.tables WHERE table_name = 'orders'}), "orders\n0", 'the lake table gets the name that was asked for');
 is(sql("BEGIN; ALTER TABLE leaf ADD CONSTRAINT named PRIMARY KEY (id); $to_lake; $to_heap; SELECT conname FROM pg_constraint WHERE conrelid = 'leaf'::regclass AND contype = 'p'"),

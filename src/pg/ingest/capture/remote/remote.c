@@ -221,7 +221,14 @@ position(BifangUpstream *u, BifangMirrorSet *set, bool is_exact)
 static void
 drop_slot(BifangRemoteSource *s, const char *slot)
 {
+	const char *find = psprintf("SELECT 1 FROM pg_replication_slots WHERE slot_name = %s",
+								quote_literal_cstr(slot));
+
 	bifang_remote_end_reading(&s->upstream);
+	bifang_remote_check_ours(s);
+	/* The source would log an error for a slot that it lacks. */
+	if (query(&s->upstream, find, false) == NIL)
+		return;
 	bifang_remote_use_slot(s, slot, psprintf("DROP_REPLICATION_SLOT %s", quote_identifier(slot)));
 	if (bifang_wire_failed(&s->stream, 0) &&
 		!bifang_wire_failed(&s->stream, ERRCODE_UNDEFINED_OBJECT))

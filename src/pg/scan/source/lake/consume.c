@@ -24,11 +24,11 @@
 #include "pg/catalog/show.h"
 #include "pg/scan/read/scan.h"
 #include "pg/scan/source/lake/net_changes.h"
+#include "pg/scan/source/readers.h"
 #include "pg/server/attempt.h"
 #include "pg/server/columns.h"
 #include "pg/table/write/modify.h"
 
-PG_FUNCTION_INFO_V1(bifang_consume);
 PG_FUNCTION_INFO_V1(bifang_dumped_position);
 
 typedef struct Reading
@@ -176,8 +176,8 @@ table_of_call(FunctionCallInfo fcinfo)
 	return relid;
 }
 
-Datum
-bifang_consume(PG_FUNCTION_ARGS)
+Oid
+bifang_consume_changes(FunctionCallInfo fcinfo)
 {
 	const Oid relid = table_of_call(fcinfo);
 	Reading r = {.result = (ReturnSetInfo *) fcinfo->resultinfo,
@@ -196,7 +196,7 @@ bifang_consume(PG_FUNCTION_ARGS)
 	bifang_scan_stop(r.scan);
 	bifang_scan_free(r.scan);
 	table_close(r.rel, NoLock);
-	return (Datum) 0;
+	return relid;
 }
 
 /* ---- in a dump ---- */

@@ -24,12 +24,12 @@
 #include "pg/catalog/travel.h"
 #include "pg/scan/source/lake/internal.h"
 #include "pg/scan/follow/follow.h"
+#include "pg/scan/source/readers.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/table/write/modify.h"
 
-PG_FUNCTION_INFO_V1(bifang_read_point);
 PG_FUNCTION_INFO_V1(bifang_read_point_rows);
 PG_FUNCTION_INFO_V1(bifang_read_point_deletes);
 
@@ -167,7 +167,7 @@ refuse_displaced(const BifangOptions *o, const BifangPoint *p, Snapshot snap)
 }
 
 Datum
-bifang_read_point(PG_FUNCTION_ARGS)
+bifang_read_point_row(FunctionCallInfo fcinfo)
 {
 	const BifangOptions *o = table_of(PG_GETARG_OID(0));
 	BifangWorklist *w = open_table(o);

@@ -1,0 +1,212 @@
+/*
+ * pg/ingest/mirror/reads.c: a mirror may be late, but gives no state that its source did not have.
+ *
+ * The check runs when a statement starts, and so before any scan, cache or look-up can answer. It
+ * reads the mirrors' recorded states under the statement's snapshot, which also selects their rows.
+ */
+#include "postgres.h"
+
+#include "access/sysattr.h"
+#include "catalog/pg_class.h"
+#include "utils/lsyscache.h"
+
+#include "pg/catalog/feeds.h"
+#include "pg/catalog/tables/bound.h"
+#include "pg/catalog/tables/ownership.h"
+#include "pg/ddl/options/table_options.h"
+#include "pg/dml/constraints/unchecked.h"
+#include "pg/ingest/capture/registry.h"
+#include "pg/ingest/hooks.h"
+#include "pg/ingest/mirror/alerts.h"
+#include "pg/ingest/mirror/internal.h"
+#include "pg/ingest/mirrors.h"
+#include "pg/server/dump_script.h"
+#include "pg/server/host.h"
+#include "pg/server/lists.h"
+#include "pg/server/sql.h"
+#include "pg/server/version.h"
+
+/* ---- one mirror ---- */
+
+static void
+refuse(Oid target, const BifangCause *cause)
+{
+	ereport(ERROR,
+			(errcode(cause->passes ? ERRCODE_T_R_SERIALIZATION_FAILURE
+								   : ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+			 errmsg("cannot read mirror \"%s\": %s", get_rel_name(target), cause->alert.message),
+			 errdetail("The result could differ from the source's."),
+			 errhint("%s", cause->alert.hint)));
+}
+
+static void
+refuse_snapshot(Oid target)
+{
+	refuse(target,
+		   &(BifangCause){
+			   .alert = {NULL, "it was not in step with its source when the snapshot was taken",
+						 "Try again in a new transaction."},
+			   .passes = true});
+}
+
+/* A plan names no columns of a partition or of a second name's writer, so all count. */
+static bool
+reads_column(const PlannedStmt *stmt, Oid relid, AttrNumber attnum)
+{
+	bool is_named = false;
+
+	bifang_foreach (const BifangNeededPrivileges, p, bifang_needed_privileges(stmt))
+	{
+		if (p->relid != relid)
+			continue;
+		if (bms_is_member(attnum - FirstLowInvalidHeapAttributeNumber, p->selectedCols) ||
+			bms_is_member(InvalidAttrNumber - FirstLowInvalidHeapAttributeNumber, p->selectedCols))
+			return true;
+		is_named = true;
+	}
+	return !is_named;
+}
+
+/* Returns the first cause that concerns the statement, or NULL. */
+static const BifangCause *
+cause_for(const PlannedStmt *stmt, BifangMirror *m)
+{
+	bifang_foreach (const BifangCause, cause, m != NULL ? bifang_open_causes(m) : NIL)
+		if (OidIsValid(cause->view) ? list_member_oid(stmt->relationOids, cause->view)
+									: cause->attnum == InvalidAttrNumber ||
+										  reads_column(stmt, m->target, cause->attnum))
+			return cause;
+	return NULL;
+}
+
+/* Returns the mirror whose rows the foreign table shows, or NULL. Every mirror is read-only, and so
+ * is a second name for its lake table. */
+static BifangMirror *
+mirror_behind(Oid relid, Snapshot snap)
+{
+	BifangMirror *m;
+	BifangLakeTable row;
+	BifangOptions o;
+	Oid writer;
+
+	if (bifang_table_option(relid, "read_only") == NULL || !bifang_binding_options(relid, &o) ||
+		!bifang_options_show_present(&o))
+		return NULL;
+	if ((m = bifang_mirror_seen(relid, snap)) != NULL)
+		return m;
+	if (bifang_is_mirror(relid))
+		refuse_snapshot(relid);
+	writer = bifang_find_named(&o, &row) ? bifang_lake_writer(&row) : InvalidOid;
+	return OidIsValid(writer) && writer != relid ? bifang_mirror_seen(writer, snap) : NULL;
+}
+
+/* ---- two mirrors ---- */
+
+static bool
+is_single(const BifangMirror *m)
+{
+	return !OidIsValid(m->schema);
+}
+
+/* The source of a mirror is a schema. Mirrors of two schemas could never share a slot. */
+static bool
+have_one_source(const BifangMirror *a, const BifangMirror *b)
+{
+	return a->schema == b->schema &&
+		   (!is_single(a) || get_rel_namespace(a->source) == get_rel_namespace(b->source));
+}
+
+/* True if `other` may have rows that are newer than the last moment which `m` is known to show. */
+static bool
+is_behind(const BifangMirror *m, const BifangMirror *other)
+{
+	if (is_single(m))
+		return m->state != BIFANG_MIRROR_FOLLOWING || other->changed_lsn > m->applied_lsn;
+	return m->state != BIFANG_MIRROR_FOLLOWING &&
+		   (bifang_mirror_has_ended(m) || !list_member_oid(m->ahead, m->target) ||
+			list_member_oid(m->ahead, other->target));
+}
+
+static void
+refuse_pair(const BifangMirror *m, const BifangMirror *other)
+{
+	const char *remedy = is_single(m) ? "Call bifang.ingest() for both. The mirrors of "
+										"bifang.mirror_schema() advance together."
+						 : bifang_mirror_has_ended(m)
+							 ? "Its source was dropped, or is excluded."
+							 : "Try again when the view bifang.mirrors shows the state following.";
+
+	ereport(ERROR,
+			(errcode(bifang_mirror_has_ended(m) ? ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE
+												: ERRCODE_T_R_SERIALIZATION_FAILURE),
+			 errmsg("mirror \"%s\" is behind mirror \"%s\"", get_rel_name(m->target),
+					get_rel_name(other->target)),
+			 errdetail("The statement could see a transaction's changes in only one of them."),
+			 errhint("%s To read it as it is, call bifang.acknowledge('%s').", remedy,
+					 bifang_qualified_name(m->target))));
+}
+
+/* If each two mirrors show a common moment, then all of them do. */
+static void
+check_positions(const List *mirrors)
+{
+	bifang_foreach (const BifangMirror, m, mirrors)
+		bifang_foreach (const BifangMirror, other, mirrors)
+			if (m->target != other->target && have_one_source(m, other) && is_behind(m, other) &&
+				!bifang_position_is_acknowledged(m))
+				refuse_pair(m, other);
+}
+
+/* ---- readers ---- */
+
+static void
+check_tables(const PlannedStmt *stmt, const List *relids, Snapshot snap)
+{
+	List *mirrors = NIL;
+
+	bifang_foreach_oid (relid, relids)
+	{
+		BifangMirror *m = mirror_behind(relid, snap);
+		const BifangCause *cause = cause_for(stmt, m);
+
+		if (cause != NULL && cause_for(stmt, bifang_mirror_of(m->target)) == NULL)
+			refuse_snapshot(m->target);
+		if (cause != NULL)
+			refuse(m->target, cause);
+		if (m != NULL)
+			mirrors = lappend(mirrors, m);
+	}
+	check_positions(mirrors);
+}
+
+/* A backup must not fail. It has the recorded states too, so its mirrors fail in the same way. */
+void
+bifang_mirrors_check_statement(const PlannedStmt *stmt, Snapshot snap)
+{
+	BifangScratch scratch;
+	List *relids = NIL;
+
+	bifang_foreach (const RangeTblEntry, rte, stmt->rtable)
+		if (rte->rtekind == RTE_RELATION && rte->relkind == RELKIND_FOREIGN_TABLE)
+			relids = lappend_oid(relids, rte->relid);
+	if (relids == NIL || bifang_mirrors_are_running() || bifang_reads_unchecked_rows() || bifang_is_dumping())
+		return;
+	scratch = bifang_scratch_begin("bifang mirror states");
+	list_sort(relids, list_oid_cmp);
+	list_deduplicate_oid(relids);
+	check_tables(stmt, relids, snap);
+	bifang_scratch_end(scratch);
+	list_free(relids);
+}
+
+/* An engine may read any column, and none of this database's views. */
+void
+bifang_mirror_check_load(Oid relid)
+{
+	const BifangCause *cause =
+		OidIsValid(relid) ? cause_for(&(PlannedStmt){T_PlannedStmt}, bifang_mirror_of(relid))
+						  : NULL;
+
+	if (cause != NULL)
+		refuse(relid, cause);
+}
