@@ -211,9 +211,10 @@ open_table(BifangCursor *c, const BifangFields *f, Oid relid, const BifangLookup
 	c->owns_snap = c->snap == NULL && lookup->sees != BIFANG_SEES_UNCOMMITTED;
 	InitDirtySnapshot(c->dirty);
 	if (c->owns_snap)
-		c->snap = RegisterSnapshot(lookup->sees == BIFANG_SEES_WORK		 ? bifang_work_snapshot()
-								   : lookup->sees == BIFANG_SEES_CATALOG ? GetCatalogSnapshot(relid)
-																		 : bifang_newest_snapshot());
+		c->snap =
+			RegisterSnapshot(lookup->sees == BIFANG_SEES_WORK	   ? bifang_work_snapshot()
+							 : lookup->sees == BIFANG_SEES_CATALOG ? GetCatalogSnapshot(relid)
+																   : bifang_newest_snapshot());
 	else if (c->snap == NULL)
 		c->snap = &c->dirty;
 }

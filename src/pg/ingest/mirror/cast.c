@@ -300,20 +300,20 @@ run_cast(void *arg)
 	c->to.value = ExecEvalExpr(c->column->cast, c->memory, &c->to.isnull);
 }
 
-/* A process warns once for each table, because such keys may come in every round. */
+/* A key that has a limit as its own value could meet one whose infinity has become that limit. */
 static void
 map_value(BifangRowCast *cast, const Column *c, NullableDatum *v)
 {
-	static List *told = NIL;
 	const Datum given = v->value;
 
-	if (c < cast->columns + cast->keys.n && bifang_value_is_limit(c->limits, v->value) &&
-		bifang_is_first_time(&told, RelationGetRelid(cast->keys.rel)))
-		ereport(WARNING,
-				(errmsg("key column \"%s\" of a mirror has the value that stands for infinity too",
-						c->name),
-				 errhint("With bad_values 'limit', two rows become one if only that tells their "
-						 "keys apart.")));
+	if (c < cast->columns + cast->keys.n && bifang_value_is_limit(c->limits, v->value))
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_DATETIME_VALUE_OUT_OF_RANGE),
+			 errmsg("key column \"%s\" of a mirror has the value that stands for infinity",
+					c->name),
+			 errhint(
+				 "Correct the source's row, or set the mirror's option bad_values to 'error'.")));
 	v->value = bifang_value_map(c->limits, v->value, &v->isnull);
 	cast->n_replaced += v->isnull || v->value != given;
 }

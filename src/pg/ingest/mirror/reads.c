@@ -189,7 +189,8 @@ bifang_mirrors_check_statement(const PlannedStmt *stmt, Snapshot snap)
 	bifang_foreach (const RangeTblEntry, rte, stmt->rtable)
 		if (rte->rtekind == RTE_RELATION && rte->relkind == RELKIND_FOREIGN_TABLE)
 			relids = lappend_oid(relids, rte->relid);
-	if (relids == NIL || bifang_mirrors_are_running() || bifang_reads_unchecked_rows() || bifang_is_dumping())
+	if (relids == NIL || bifang_mirrors_are_running() || bifang_reads_unchecked_rows() ||
+		bifang_is_dumping())
 		return;
 	scratch = bifang_scratch_begin("bifang mirror states");
 	list_sort(relids, list_oid_cmp);

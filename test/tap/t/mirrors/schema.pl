@@ -213,7 +213,7 @@ sub bad_values
 	{
 		app("INSERT INTO spans VALUES ('$day')");
 		ingest();
-		gives(sql(q{SELECT count(*) FROM bifang.lag WHERE table_name = 'spans' AND warnings ~ 'stands for infinity'}), $day eq 'infinity' ? 0 : 1, "whether the key $day can be another's too");
+		gives(sql(q{SELECT count(*) FROM bifang.mirrors WHERE source_name = 'shop.spans' AND error ~ 'stands for infinity'}), $day eq 'infinity' ? 0 : 1, "whether the key $day stops the mirror");
 	}
 	app('DELETE FROM spans');
 	ingest();
