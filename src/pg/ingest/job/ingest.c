@@ -67,7 +67,7 @@ static int64
 ingest_source(const Ingest *in)
 {
 	const TimestampTz began = GetCurrentTimestamp();
-	const int64 rows = bifang_ingest_any_mirror(in->relid, in->at_most);
+	const int64 rows = bifang_ingest_any_mirror(in->relid, in->at_most, in->job != NULL);
 
 	if (rows > 0)
 		bifang_feed_log_job(in->relid, "ingest", began, rows);
@@ -120,7 +120,7 @@ ingest_table(Ingest in)
 	if (OidIsValid(bifang_schema_of_mirror(in.relid)))
 	{
 		PreventCommandIfReadOnly("bifang.ingest()");
-		return bifang_ingest_any_mirror(in.relid, in.at_most);
+		return bifang_ingest_any_mirror(in.relid, in.at_most, false);
 	}
 	/* In the order of those who alter a feed, and ingest then. */
 	LockRelationOid(in.relid, RowExclusiveLock);

@@ -130,8 +130,9 @@ is_behind(const BifangMirror *m, const BifangMirror *other)
 static void
 refuse_pair(const BifangMirror *m, const BifangMirror *other)
 {
-	const char *remedy = is_single(m) ? "Call bifang.ingest() for both. The mirrors of "
-										"bifang.mirror_schema() advance together."
+	const char *remedy = is_single(m)
+							 ? "Try again when the worker has ingested both. The mirrors of "
+							   "bifang.mirror_schema() always advance together."
 						 : bifang_mirror_has_ended(m)
 							 ? "Its source was dropped, or is excluded."
 							 : "Try again when the view bifang.mirrors shows the state following.";

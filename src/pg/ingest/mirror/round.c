@@ -91,6 +91,7 @@ renew_slot(BifangRun *r, const char *problem)
 	set->applied_lsn = before;
 	outdate_all(set, had_slot);
 	set->applied_lsn = set->slot_start;
+	r->leader = NULL;
 	set->is_committed = false;
 	set->digest = NULL;
 }
@@ -125,10 +126,12 @@ read_changes(BifangRun *r, bool is_exact)
 {
 	BifangUpstream *u = r->upstream;
 	BifangMirrorSet *set = r->set;
+	const BifangMirrorSet *leader = is_exact ? NULL : r->leader;
 	const TimestampTz now = GetCurrentTimestamp();
 	const bool is_follower = r->runner == BIFANG_RUNNER_FOLLOWER;
 	BifangReadLimit limit = {
-		u->calls->position(u, set, is_exact || !is_follower), is_exact ? PG_INT64_MAX : r->at_most,
+		leader != NULL ? leader->applied_lsn : u->calls->position(u, set, is_exact || !is_follower),
+		is_exact ? PG_INT64_MAX : r->at_most,
 		is_exact || !is_follower ? DT_NOEND : TimestampTzPlusMilliseconds(now, READ_MS)};
 	const char *problem = NULL;
 	List *leaves = NIL;
@@ -141,7 +144,9 @@ read_changes(BifangRun *r, bool is_exact)
 		problem = u->calls->read(u, set, leaves, &limit);
 	set->caught_up = u->reached >= limit.end;
 	set->report.lag_bytes = set->caught_up ? 0 : (int64) (limit.end - u->reached);
-	r->read_at = set->caught_up ? now : Max(u->last_commit, set->applied_at);
+	r->read_at = !set->caught_up  ? Max(u->last_commit, set->applied_at)
+				 : leader != NULL ? leader->applied_at
+								  : now;
 	return problem;
 }
 

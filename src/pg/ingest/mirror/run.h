@@ -35,6 +35,8 @@ typedef struct BifangRun
 	 * when the read must reach the source's current position, for example after DDL.
 	 */
 	int64 at_most;
+	/* a read stops at this set's position, with the same exception; NULL: at the end of the WAL */
+	const BifangMirrorSet *leader;
 	int patience_ms; /* how long to wait for a source's locks; negative: for ever */
 
 	const BifangSourceTables *tables; /* the source's tables at the mirrors' WAL position */
@@ -85,8 +87,8 @@ extern char *bifang_error_text(const ErrorData *error);
 
 /*
  * Brings a mirror up to date with its source. Returns the number of rows that it copied plus the
- * changes that it applied.
+ * changes that it applied. The worker's job may stop at the position of another single mirror.
  */
-extern int64 bifang_ingest_any_mirror(Oid relid, int64 at_most);
+extern int64 bifang_ingest_any_mirror(Oid relid, int64 at_most, bool is_job);
 
 #endif

@@ -9,6 +9,7 @@
 
 #include "access/htup_details.h"
 #include "access/relation.h"
+#include "access/xlog.h"
 #include "catalog/catalog.h"
 #include "catalog/namespace.h"
 #include "foreign/foreign.h"
@@ -17,6 +18,7 @@
 #include "utils/guc.h"
 #include "utils/lsyscache.h"
 #include "utils/syscache.h"
+#include "utils/timestamp.h"
 #include "utils/varlena.h"
 
 #include "pg/dml/keys/keys.h"
@@ -37,12 +39,15 @@
 #include "pg/server/lists.h"
 #include "pg/server/progress.h"
 #include "pg/server/roles.h"
+#include "pg/server/settings.h"
 
 PG_FUNCTION_INFO_V1(bifang_create_mirror);
 PG_FUNCTION_INFO_V1(bifang_reload_mirror);
 PG_FUNCTION_INFO_V1(bifang_drop_mirror);
 
 #define WORKER_PATIENCE_MS 100
+#define TURN_MS 3000 /* how long a job waits for those of the other single mirrors */
+#define LOOK_MS 10
 
 static void
 begin_command(const char *function)
@@ -90,8 +95,32 @@ run_single(void *run)
 	return r->rows;
 }
 
+/*
+ * A join of single mirrors needs a moment that both show. So the jobs for one schema's tables take
+ * turns, and each stops where another has just stopped. Returns that other mirror, or NULL.
+ */
+static const BifangMirrorSet *
+await_leader(const BifangMirrorSet *set)
+{
+	const Oid schema = get_rel_namespace(((const BifangMirror *) linitial(set->mirrors))->source);
+	const int recent_ms = bifang_worker_naptime_s * 1000 / 2; /* not in the last cycle of jobs */
+	const BifangMirrorSet *leader = set;
+
+	for (int ms = 0; ms < TURN_MS && !bifang_set_lock(schema, BIFANG_SET_TURN, false);
+		 ms += LOOK_MS)
+		bifang_mirror_pause(LOOK_MS);
+	bifang_foreach (const BifangMirrorSet, other, bifang_singles())
+		if (get_rel_namespace(((const BifangMirror *) linitial(other->mirrors))->source) ==
+				schema &&
+			other->applied_lsn > leader->applied_lsn &&
+			other->applied_lsn <= GetFlushRecPtr(NULL) &&
+			!TimestampDifferenceExceeds(other->applied_at, GetCurrentTimestamp(), recent_ms))
+			leader = other;
+	return leader != set ? leader : NULL;
+}
+
 int64
-bifang_ingest_any_mirror(Oid relid, int64 at_most)
+bifang_ingest_any_mirror(Oid relid, int64 at_most, bool is_job)
 {
 	const Oid schema = bifang_schema_of_mirror(relid);
 	BifangMirrorSet *set;
@@ -100,7 +129,10 @@ bifang_ingest_any_mirror(Oid relid, int64 at_most)
 		return bifang_set_ingest(schema, relid, at_most, false);
 	(void) bifang_set_lock(relid, BIFANG_SET_STREAM, true);
 	set = bifang_single_of(relid);
-	return set != NULL ? run_single(&(BifangRun){.set = set, .at_most = at_most}) : 0;
+	if (set == NULL)
+		return 0;
+	return run_single(
+		&(BifangRun){.set = set, .at_most = at_most, .leader = is_job ? await_leader(set) : NULL});
 }
 
 static int64

@@ -58,6 +58,26 @@ sub one_moment
 	return all_follow('after crashes and cut connections');
 }
 
+sub single_mirrors
+{
+	my $sums = 'SELECT t, t = b FROM (SELECT sum(tbalance) FROM tellers) t (t), (SELECT sum(bbalance) FROM branches) b (b)';
+	my $pgbench = pgbench(qw(-n -c 2 -R 300 -T 600));
+	my (%seen, %errors);
+
+	sql("SELECT bifang.create_mirror('shop.pgbench_$_', '$_', 'lake')") for qw(tellers branches);
+	for (my $end = time + $PostgreSQL::Test::Utils::timeout_default; keys %seen < 4 && time < $end;)
+	{
+		my ($status, $rows, $error) = $lake->psql('postgres', $sums);
+
+		$status == 0 ? $seen{$rows}++ : $errors{$error}++;
+	}
+	$pgbench->kill_kill;
+	is(join(q{ }, map { s/.*\|//rx } keys %seen), 't t t t', 'the worker moves busy single mirrors to the same moments');
+	is(join(q{ }, grep { !/is\ behind\ mirror/x } keys %errors), q{}, 'and between those, their join is refused');
+	$source->poll_query_until('postgres', q{SELECT count(*) = 0 FROM pg_stat_activity WHERE application_name = 'pgbench'});
+	return sql('DROP FOREIGN TABLE tellers, branches');
+}
+
 sub large_copies
 {
 	my $reader = open_session($lake);
@@ -189,7 +209,7 @@ for my $each (qw(local remote))
 	allow_mirrors($lake);
 	$lake->restart;
 	($source, $arguments) = source_of($lake, $kind, %settings);
-	$_->() for \&one_moment, \&large_copies, \&idle_slot, $kind eq 'remote' ? (\&copy_of_cluster, \&given_publication, \&failover) : \&busy_slot;
+	$_->() for \&one_moment, \&large_copies, \&idle_slot, $kind eq 'remote' ? (\&copy_of_cluster, \&given_publication, \&failover) : (\&busy_slot, \&single_mirrors);
 	$lake->stop;
 }
 done_testing();
