@@ -233,26 +233,40 @@ bf_text_decimal(BfBuffer *b, bf_i128 v, int32_t scale, BfError *err)
 	return bf_buffer_append(b, text, bf_decimal_text(text, v, scale), err);
 }
 
+/* 64 for a byte that is no digit of base64. */
+#define SEXTET(c)                                \
+	((c) >= 'A' && (c) <= 'Z'	? (c) - 'A'      \
+	 : (c) >= 'a' && (c) <= 'z' ? (c) - 'a' + 26 \
+	 : (c) >= '0' && (c) <= '9' ? (c) - '0' + 52 \
+	 : (c) == '+'				? 62             \
+	 : (c) == '/'				? 63             \
+								: 64)
+#define SEXTETS_4(c) SEXTET(c), SEXTET((c) + 1), SEXTET((c) + 2), SEXTET((c) + 3)
+#define SEXTETS_16(c) SEXTETS_4(c), SEXTETS_4((c) + 4), SEXTETS_4((c) + 8), SEXTETS_4((c) + 12)
+#define SEXTETS_64(c) \
+	SEXTETS_16(c), SEXTETS_16((c) + 16), SEXTETS_16((c) + 32), SEXTETS_16((c) + 48)
+
 bool
 bf_base64_decode(BfView text, uint8_t *room, BfView *out)
 {
-	static const char letters[] =
-		"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-	uint32_t bits = 0;
+	static const int16_t sextets[] = {SEXTETS_64(0), SEXTETS_64(64), SEXTETS_64(128),
+									  SEXTETS_64(192)};
+	uint32_t bits = 0, n = 0;
 
 	*out = (BfView){room, 0};
 	for (int i = 0; i < 2 && text.len > 0 && text.ptr[text.len - 1] == '='; i++)
 		text.len--;
 	for (uint32_t i = 0; i < text.len; i++)
 	{
-		const char *letter = memchr(letters, text.ptr[i], 64);
+		const uint32_t sextet = (uint32_t) sextets[text.ptr[i]];
 
-		if (letter == NULL)
+		if (sextet == 64)
 			return false;
-		bits = bits << 6 | (uint32_t) (letter - letters);
+		bits = bits << 6 | sextet;
 		if (i % 4 != 0)
-			room[out->len++] = (uint8_t) (bits >> (6 - 2 * (i % 4)));
+			room[n++] = (uint8_t) (bits >> (6 - 2 * (i % 4)));
 	}
+	out->len = n;
 	BF_ASSERT(out->len <= text.len);
 	return text.len % 4 != 1;
 }

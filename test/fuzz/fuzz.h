@@ -52,6 +52,7 @@
 	X(parquet)               \
 	X(parquet_decode)        \
 	X(parquet_members)       \
+	X(parquet_notes)         \
 	X(parquet_prune)         \
 	X(parquet_write)         \
 	X(pgoutput)              \
@@ -101,6 +102,7 @@ FUZZ_TARGETS(FUZZ_DECLARE)
 	X(offload, 40000)               \
 	X(parquet, 1000)                \
 	X(parquet_members, 50)          \
+	X(parquet_notes, 30000)         \
 	X(parquet_prune, 400)           \
 	X(parquet_write, 150)           \
 	X(position_deletes, 4000)       \

@@ -41,9 +41,3 @@ bf_json_note_integer(const BfJsonNode *object, const char *name, int64_t *out)
 
 	return n != NULL && bf_ascii_integer(n->text.ptr, n->text.len, out) == n->text.len;
 }
-
-const BfJsonNode *
-bf_json_note_member(const BfJsonNode *object, const char *name)
-{
-	return bfi_json_member(object, name);
-}

@@ -11,8 +11,7 @@
 /* *root = NULL if the text is no JSON. The nodes point into the text. */
 extern BfStatus
 bf_json_note_parse(BfArena *a, BfView text, const BfJsonNode **root, BfError *err) BF_MUST_CHECK;
-/* These find a member of an object. Without a fitting one, they give NULL, "" and false. */
-extern const BfJsonNode *bf_json_note_member(const BfJsonNode *object, const char *name);
+/* These find a member of an object. Without a fitting one, they give "" and false. */
 extern BfStatus bf_json_note_string(BfArena *a, const BfJsonNode *object, const char *name,
 									const char **out, BfError *err) BF_MUST_CHECK;
 extern bool bf_json_note_integer(const BfJsonNode *object, const char *name, int64_t *out);

@@ -18,6 +18,8 @@
 
 #define ARROW_INT 2
 #define ARROW_DURATION 18
+/* Of one field. All fields can share one list, so the file's size does not bound the work. */
+#define PAIRS_MAX 1000
 #define SECOND_NS INT64_C(1000000000)
 #define COUNT(array) ((int) (sizeof(array) / sizeof *(array)))
 
@@ -145,7 +147,7 @@ metadata_of(BfView b, int64_t field, const char *key)
 {
 	const int64_t pairs = object_of(b, field, 6);
 
-	for (int64_t i = 0; i < length_of(b, pairs); i++)
+	for (int64_t i = 0; i < length_of(b, pairs) && i < PAIRS_MAX; i++)
 		if (is_text(text_of(b, element_of(b, pairs, i), 0), key))
 			return text_of(b, element_of(b, pairs, i), 1);
 	return (BfView){b.ptr, 0};
@@ -211,18 +213,14 @@ describe_fields(BfArena *a, BfView b, int64_t vector, bool by_name, BfField **fi
 }
 
 static BfStatus
-describe_by_arrow(BfArena *a, const char *base64, BfSchema *schema, BfError *err)
+describe_by_arrow(BfArena *a, BfView message, BfSchema *schema, BfError *err)
 {
-	const BfView text = {(const uint8_t *) base64, (uint32_t) strlen(base64)};
-	uint8_t *room;
-	uint32_t prefix;
+	const uint32_t prefix = load(message, 0, 4) == UINT32_MAX ? 8 : 4;
 	BfView b;
 
-	BF_NEW_RAW(a, room, text.len + 1, err);
-	if (!bf_base64_decode(text, room, &b) || b.len < 8)
+	if (message.len <= prefix)
 		return BF_OK;
-	prefix = load(b, 0, 4) == UINT32_MAX ? 8 : 4;
-	b = (BfView){b.ptr + prefix, b.len - prefix};
+	b = (BfView){message.ptr + prefix, message.len - prefix};
 	return describe_fields(a, b, object_of(b, object_of(b, load(b, 0, 4), 2), 1), true,
 						   &schema->fields, schema->n_fields, err);
 }
@@ -246,16 +244,36 @@ is_range_of(const BfJsonNode *index, int64_t n_rows, BfMeaning *out)
 	return out->step > 0 ? beyond >= 0 && beyond < out->step : beyond <= 0 && beyond > out->step;
 }
 
+/* Returns the array of the member index_columns, or nothing. The rest describes each column, and
+ * would take longer to parse than a small file takes to read. */
+static BfView
+indexes_in(BfView json)
+{
+	static const char name[] = "\"index_columns\":";
+	const uint32_t n = sizeof name - 1;
+	bool in_string = false;
+	uint32_t first = n;
+
+	while (first < json.len && memcmp(json.ptr + first - n, name, n) != 0)
+		first++;
+	for (uint32_t at = first; at < json.len; at++)
+		if (json.ptr[at] == ']' && !in_string)
+			return (BfView){json.ptr + first, at + 1 - first};
+		else if (json.ptr[at] == '"')
+			in_string = !in_string;
+		else if (json.ptr[at] == '\\')
+			at++;
+	return (BfView){json.ptr, 0};
+}
+
 static BfStatus
-add_index(BfArena *a, const char *json, int64_t n_rows, BfSchema *schema, BfError *err)
+add_index(BfArena *a, BfView json, int64_t n_rows, BfSchema *schema, BfError *err)
 {
 	BfField index = {.type = BF_TYPE(INT64)};
-	const BfJsonNode *root, *indexes;
+	const BfJsonNode *indexes;
 	BfField *fields;
 
-	BF_TRY(bf_json_note_parse(a, (BfView){(const uint8_t *) json, (uint32_t) strlen(json)}, &root,
-							  err));
-	indexes = bf_json_note_member(root, "index_columns");
+	BF_TRY(bf_json_note_parse(a, indexes_in(json), &indexes, err));
 	if (indexes == NULL || indexes->n_nodes == 1 ||
 		!is_range_of(indexes + 1, n_rows, &index.meaning))
 		return BF_OK;
@@ -270,17 +288,36 @@ add_index(BfArena *a, const char *json, int64_t n_rows, BfSchema *schema, BfErro
 	return BF_OK;
 }
 
+/* ---- the footer ---- */
+
+BfStatus
+bf_footer_notes_apply(BfArena *a, const BfFooterNotes *notes, BfSchema *schema, BfError *err)
+{
+	BF_TRY(describe_by_arrow(a, notes->arrow, schema, err));
+	return notes->pandas.len > 0 ? add_index(a, notes->pandas, notes->n_rows, schema, err) : BF_OK;
+}
+
+static BfView
+entry_of(const BfParquetFile *file, const char *key)
+{
+	const char *text = bf_parquet_key_value(file, key);
+
+	return (BfView){(const uint8_t *) text, text != NULL ? (uint32_t) strlen(text) : 0};
+}
+
 BfStatus
 bf_parquet_describe(BfArena *a, const BfParquetFile *file, const BfSchema **out, BfError *err)
 {
-	const char *arrow = bf_parquet_key_value(file, "ARROW:schema");
-	const char *pandas = bf_parquet_key_value(file, "pandas");
+	const BfView base64 = entry_of(file, "ARROW:schema");
+	BfFooterNotes notes = {.pandas = entry_of(file, "pandas"), .n_rows = bf_parquet_n_rows(file)};
 	BfSchema *schema;
+	uint8_t *room;
 
 	BF_NEW(a, schema, 1, err);
+	BF_NEW_RAW(a, room, base64.len + 1, err);
+	if (base64.len > 0 && !bf_base64_decode(base64, room, &notes.arrow))
+		notes.arrow.len = 0;
 	*schema = *bf_parquet_schema(file);
 	*out = schema;
-	if (arrow != NULL)
-		BF_TRY(describe_by_arrow(a, arrow, schema, err));
-	return pandas != NULL ? add_index(a, pandas, bf_parquet_n_rows(file), schema, err) : BF_OK;
+	return bf_footer_notes_apply(a, &notes, schema, err);
 }

@@ -17,6 +17,17 @@
 
 #include "parquet/parquet.h"
 
+/* These entries of a footer. One that is absent is empty. */
+typedef struct BfFooterNotes
+{
+	BfView arrow; /* no longer in base64 */
+	BfView pandas;
+	int64_t n_rows; /* of the file */
+} BfFooterNotes;
+
+/* Gives the schema new fields, which have their meanings and end with the index. */
+extern BfStatus bf_footer_notes_apply(BfArena *a, const BfFooterNotes *notes, BfSchema *schema,
+									  BfError *err) BF_MUST_CHECK;
 /* Returns the file's columns with their meanings, and then its index. */
 extern BfStatus bf_parquet_describe(BfArena *a, const BfParquetFile *file, const BfSchema **out,
 									BfError *err) BF_MUST_CHECK;
