@@ -248,6 +248,7 @@ bifang_scan_open_unit(BifangScan *s, BfScanUnit *u)
 	if (a == NULL)
 		a = bifang_arena(s->open.cxt, "scan unit", BIFANG_ARENA_MAX_SCAN);
 	s->open.unit = u;
+	s->open.lineage_vector = -1;
 	s->work->kind->open_unit(s, a, u);
 	Assert(s->open.reader != NULL && s->open.schema != NULL);
 	MemoryContextSwitchTo(old);
