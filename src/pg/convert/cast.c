@@ -67,6 +67,9 @@ own_type(const BfField *f, Oid typid, int32 *typmod)
 	/* As in CSV, 3.0 is an integer. */
 	if (f->type.kind == BF_KIND_STRING && is_integer(typid))
 		return NUMERICOID;
+	/* Its writers store UTC, although the type does not say so. */
+	if (f->type.kind == BF_KIND_INT96 && typid == TIMESTAMPTZOID)
+		return typid;
 	if (!bifang_meaning_applies(f, typid))
 		read.meaning.kind = BF_MEANS_ITS_TYPE;
 	if (!bifang_type_default(&read, &own, typmod))
@@ -143,6 +146,9 @@ cast_of(const BfField *f, Oid typid, int32 typmod)
 	Node *cast = (Node *) value;
 
 	value->typeId = own_type(f, typid, &value->typeMod);
+	/* That cast would drop the whole days of a duration, and its sign. */
+	if (value->typeId == INTERVALOID && typid == TIMEOID)
+		return NULL;
 	if (!OidIsValid(value->typeId) ||
 		(value->typeId != TEXTOID && (get_typtype(typid) != TYPTYPE_BASE || type_is_array(typid))))
 		return NULL;

@@ -10,7 +10,7 @@
 /* The unit of a column of durations or periods, in the first file that has one. */
 typedef struct BfFileUnit
 {
-	BfFileColumn column;
+	BfFileColumn column; /* the name of a struct's member is column.member */
 	BfMeaning unit;
 	const char *path;
 	struct BfFileUnit *next;

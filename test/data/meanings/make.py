@@ -68,6 +68,12 @@ def with_pyarrow():
     )
     pq.write_table(table, path("nested.parquet"))
     pq.write_table(pq.read_table(path("index/b.parquet")).slice(1), path("stale_index.parquet"))
+    for name in ("ms", "s"):
+        structs = pa.list_(pa.struct([("x", pa.duration(name))]))
+        waits = pa.array([[{"x": datetime.timedelta(minutes=90)}]], structs)
+        pq.write_table(pa.table({"s": waits}), path(f"members/{name}.parquet"))
+    times = pa.table({"ts": [datetime.datetime(2026, 3, 1, 9, 30, tzinfo=datetime.UTC)]})
+    pq.write_table(times, path("int96.parquet"), use_deprecated_int96_timestamps=True)
     notes = {"ARROW:extension:name": "pandas.period", "ARROW:extension:metadata": '{"freq": "B"}'}
     schema = pa.schema([pa.field("p", pa.int64(), metadata=notes)])
     pq.write_table(pa.table({"p": [7]}, schema), path("business_days.parquet"))

@@ -58,6 +58,9 @@ like(sql('CREATE TABLE lake USING bifang AS SELECT ts FROM f'), qr/^22008.*canno
 
 is(read_as('timetz.parquet', 'z timetz, t time') . q{ } . copy_as('timetz.parquet', 'z timetz(0), t time'), '07:30:00+00|07:30:00 07:30:00+00|07:30:00', 'a time in UTC stays one');
 
+is(read_as('int96.parquet', "ts $_") . q{ } . copy_as('int96.parquet', "ts $_"), '2026-03-01 04:30:00-05 2026-03-01 04:30:00-05', "INT96 is UTC for $_")
+  for 'timestamptz', 'timestamptz(0)';
+
 # ---- durations, periods and wide integers
 
 is(read_as('durations') . q{ } . types(), join(';', ('01:30:00') x 4) . ' interval', 'a duration has its unit');
@@ -67,6 +70,10 @@ is(read_as('durations/ns.parquet', 'x bigint'), 5_400_000_000_000, 'bigint has t
 like(read_as('durations', "x $_"), qr/^HV004.*another\ unit/x, "$_ does not mix units") for 'bigint', 'double precision';
 like((outcome($node, 'SELECT count(*) FROM f WHERE x = 5400'))[2], qr/HINT: \s+ Declare\ it\ as\ interval/x, 'whichever files a query reads');
 like(copy_as('durations', 'x bigint'), qr/^HV004.*another\ unit/x, 'nor does COPY');
+sql('CREATE TYPE stored AS (x bigint); CREATE TYPE meant AS (x interval)');
+like(read_as('members', 's stored[]'), qr/^HV004.*"s[.]x"\ have\ another\ unit/x, 'nor does a member of a composite type');
+is(read_as('members/s.parquet', 's stored[]') . read_as('members', 's meant[]'), '{(5400)}{(01:30:00)};{(01:30:00)}', 'which reads one unit, or intervals');
+like(read_as('durations', 'x time'), qr/^HV004/x, 'a duration is no time of day');
 is(read_as('nested.parquet'), '{00:00:01.5,NULL}|{"n": 1, "x": "PT-1.500000S"}|{"k": "PT3S"}', 'nested durations');
 is(sql(q{SELECT (struct->>'x')::interval FROM f}), '-00:00:01.5', 'whose JSON is an interval');
 create('periods.parquet');
