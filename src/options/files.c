@@ -161,3 +161,44 @@ bf_options_flat(const BfTableOptions *o, BfFlatOptions *out, BfRefusal *r)
 	set_inferred_apart(o, out);
 	return BF_OK;
 }
+
+BfStatus
+bf_options_check_file_table(const BfTableOptions *o, BfRefusal *r)
+{
+	if (o->escape != 0 && o->quote.is_set && o->quote.character == 0)
+		return bf_refuse(r, BF_REFUSED_NAME, "It applies only inside quoted fields.",
+						 "Drop it. To load a file whose backslashes escape delimiters, use COPY.",
+						 "option \"escape\" means nothing with an empty option \"quote\"");
+	if (o->match_by_name && o->header == BF_HEADER_OFF && !is_inferred(o, "match_by_name"))
+		return bf_refuse(r, BF_REFUSED_NAME, "Files without a header are read by position.",
+						 "Drop it.", "option \"match_by_name\" means nothing with header 'false'");
+	return BF_OK;
+}
+
+static bool
+is_fact_of_files(BfFact fact, bool are_texts)
+{
+	return fact == BF_FACT_NONE || fact == BF_FACT_FILE || fact == BF_FACT_TIER ||
+		   fact == BF_FACT_CHANGE || (fact == BF_FACT_POS && !are_texts);
+}
+
+BfStatus
+bf_options_check_file_column(const BfColumnOptions *o, const BfTableFormat *format, BfRefusal *r)
+{
+	const bool are_texts = (format->option_groups & BF_OPTIONS_TEXT) != 0;
+
+	if (!is_fact_of_files(o->meta, are_texts))
+		return bf_refuse(r, BF_REFUSED_VALUE, "The column would be NULL in all rows.",
+						 are_texts ? "Use meta 'file', or drop the column."
+								   : "Use meta 'file' or 'pos', or drop the column.",
+						 "this value of option \"meta\" means nothing for tables of format \"%s\"",
+						 format->name);
+	/* Only the column of the reasons for bad records can follow a member of its name. */
+	if (o->occurrence > 1 && (format->option_groups & BF_OPTIONS_MEMBERS) != 0 &&
+		(o->column_name == NULL || strcmp(o->column_name, "value_error") != 0))
+		return bf_refuse(r, BF_REFUSED_NAME,
+						 "Of the members that an object repeats, the last one counts.", "Drop it.",
+						 "option \"occurrence\" means nothing for tables of format \"%s\"",
+						 format->name);
+	return BF_OK;
+}

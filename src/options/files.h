@@ -6,7 +6,7 @@
 
 #include "codec/codec.h"
 #include "read/flat/flat.h"
-#include "options/options.h"
+#include "options/formats.h"
 #include "options/refusal.h"
 
 /* Looks up a Parquet compression codec by name. */
@@ -17,6 +17,11 @@ extern BfStatus
 bf_options_flat(const BfTableOptions *o, BfFlatOptions *out, BfRefusal *r) BF_MUST_CHECK;
 /* Sets a column's members `given` and `usual` from its options. */
 extern void bf_options_flat_column(const BfColumnOptions *o, BfFlatColumn *out);
+/* These refuse what would have no effect on a table over plain files, although its format takes the
+ * option. A table that has such an option from an earlier release can still be read. */
+extern BfStatus bf_options_check_file_table(const BfTableOptions *o, BfRefusal *r) BF_MUST_CHECK;
+extern BfStatus bf_options_check_file_column(const BfColumnOptions *o, const BfTableFormat *format,
+											 BfRefusal *r) BF_MUST_CHECK;
 /* Removes a name from a value of the option inferred_options. Returns whether it was there. */
 extern bool bf_options_forget_inferred(char *inferred, const char *name);
 

@@ -745,7 +745,7 @@
 	  VALUE("1"), ANYONE, FILES, \
 	  "Selects among several columns of the same name in a file, counting from 1.")                \
 	X(inferred, "inferred", TEXT, ON_COLUMN, \
-	  NO_DEFAULT, ANYONE, ALL, \
+	  NO_DEFAULT, ANYONE, FLAT, \
 	  "The type that was inferred from CSV or JSON files. Drop the option to confirm the type.")   \
 	X(decimal_separator, "decimal_separator", DECIMAL_SEPARATOR, ON_COLUMN, \
 	  TOLD("the table's option"), ANYONE, DELIMITED, \
@@ -771,7 +771,7 @@
 	X(meta, "meta", META, ON_COLUMN, \
 	  NO_DEFAULT, ANYONE, ALL, \
 	  "Makes this a metadata column, which shows a fact about the row, such as its tier or "       \
-	  "file.")
+	  "file. Plain files have no log and no lineage, and CSV and JSON have no pos.")
 
 /* Options of tables, by subject. */
 #define BF_TABLE_OPTION_PARTS(PART) \

@@ -11,7 +11,7 @@
 	X(missing_columns, "missing_columns", MISSING_COLUMNS, ON_TABLE | ON_IMPORT, \
 	  VALUE("error"), ANYONE, FILES, \
 	  "Handling of a file that lacks a column: raise an error or return NULL. With 'null', a CSV " \
-	  "record may also end early.")                                                                \
+	  "record may also end early. In JSON, the error comes only if members seem renamed.")         \
 	X(hive_partitioning, "hive_partitioning", HIVE_MODE, ON_TABLE | ON_IMPORT, \
 	  VALUE("auto"), ANYONE, FILES, \
 	  "Reads key=value directories as columns. With true, a directory always takes precedence "    \
@@ -19,7 +19,7 @@
 	X(raw_files, "raw_files", BOOL, ON_TABLE | ON_IMPORT, \
 	  VALUE("false"), ANYONE, FILES, \
 	  "Reads the data files of a Delta Lake, Hudi or Iceberg table or of a Spark stream as plain " \
-	  "files, including deleted and repeated rows.")                                                                             \
+	  "files, including deleted and repeated rows.") \
 	X(as_table, "as_table", TEXT, ON_IMPORT, \
 	  NO_DEFAULT, ANYONE, FILES, \
 	  "Imports all files of the location as one table with this name.")
@@ -60,7 +60,8 @@
 	  "The unquoted text that stands for NULL.") \
 	X(null_words, "null_words", UTF8, ON_TABLE | ON_IMPORT, \
 	  NO_DEFAULT, ANYONE, FLAT, \
-	  "More texts that stand for NULL, such as 'NA, N/A, -'.") \
+	  "More texts that stand for NULL, such as 'NA, N/A, -'. A text column keeps them if they " \
+	  "are in quotes, as in JSON.") \
 	X(number_symbols, "number_symbols", UTF8, ON_TABLE | ON_IMPORT, \
 	  NO_DEFAULT, ANYONE, DELIMITED, \
 	  "Symbols to drop around numbers, such as '$, %'. With '()', brackets mean a minus.") \

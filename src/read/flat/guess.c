@@ -21,8 +21,10 @@
 /* What a column's values were besides their kinds. */
 typedef struct Seen
 {
-	bool not_finite; /* NaN or Infinity, which are words unless numbers stand beside them */
-	bool fractions;	 /* values that show the groups to be thousands */
+	/* A NaN or an Infinity, which are words unless they stand beside values. */
+	char not_finite[BF_FLAT_VALUE_BYTES];
+	bool has_nan;	/* or another of these words that is no date */
+	bool fractions; /* values that show the groups to be thousands */
 	/* The first value with digits in groups, as lists, addresses and telephone numbers have them.
 	 */
 	char groups[BF_FLAT_VALUE_BYTES];
@@ -93,6 +95,12 @@ is_time(BfKind kind)
 	return kind >= BF_KIND_DATE && kind <= BF_KIND_TIMESTAMPTZ;
 }
 
+static bool
+has_infinities(BfKind kind)
+{
+	return is_time(kind) && kind != BF_KIND_TIME;
+}
+
 /* ---- values ---- */
 
 static bool
@@ -156,8 +164,13 @@ finish_column(const Guesser *g, int32_t i)
 
 	if (f->type.kind == BF_KIND_STRING && is_number(seen->unformatted.kind))
 		f->type = seen->unformatted;
-	if (seen->not_finite)
-		widen(f, f->type.kind == BF_KIND_NULL ? BF_KIND_STRING : BF_KIND_DECIMAL);
+	if (seen->not_finite[0] != '\0' && (seen->has_nan || !has_infinities(f->type.kind)))
+	{
+		widen(f,
+			  f->type.kind == BF_KIND_NULL || g->options->json ? BF_KIND_STRING : BF_KIND_DECIMAL);
+		if (f->type.kind == BF_KIND_STRING && o->first[0] == '\0')
+			memcpy(o->first, seen->not_finite, sizeof o->first);
+	}
 	if (seen->groups[0] != '\0' && !seen->fractions && !is_time(f->type.kind))
 	{
 		widen(f, BF_KIND_STRING);
@@ -232,7 +245,10 @@ add_cell(const Guesser *g, int32_t i, BfView cell)
 		g->out->readings[i] |= bfi_readings_of(text, is_time(kind));
 	if (kind == BF_KIND_STRING && bf_ascii_letter(text.ptr[text.len - 1]) &&
 		bfi_number_text(text, number) && bf_ascii_letter(number[number[0] == '-']))
-		seen->not_finite = true;
+	{
+		bfi_quote(text, seen->not_finite);
+		seen->has_nan |= bfi_time_infinity(text) == 0;
+	}
 	else
 		add_value(g, i, text, kind);
 }
@@ -344,6 +360,9 @@ add_member(const Guesser *g, int32_t i, const BfJsonNode *m)
 		return;
 	if (kind == BF_KIND_NULL || kind == BF_KIND_JSON || is_settled_text(g, i))
 		widen(&g->schema->fields[i], kind);
+	else if (kind == BF_KIND_STRING && bfi_time_infinity(text) != 0 &&
+			 bf_ascii_letter(text.ptr[text.len - 1]))
+		bfi_quote(text, g->seen[i].not_finite);
 	else
 		add_value(g, i, text, kind);
 }

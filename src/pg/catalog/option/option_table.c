@@ -14,6 +14,7 @@
 #include "miscadmin.h"
 #include "nodes/makefuncs.h"
 #include "options/combinations.h"
+#include "options/files.h"
 #include "options/location.h"
 #include "utils/acl.h"
 #include "utils/builtins.h"
@@ -316,6 +317,20 @@ place_of(Oid catalog)
 	}
 }
 
+static void
+check_file_options(List *options, BfOptionPlace place, const BifangFormat *format)
+{
+	BifangColumnOptions column = {0};
+	BifangOptions table = {0};
+	BfRefusal *r = bifang_refusal();
+
+	bifang_option_take(options, place, place == BF_ON_COLUMN ? (void *) &column : &table);
+	bifang_check_refusal(place == BF_ON_COLUMN
+							 ? bf_options_check_file_column(&column, &format->facts, r)
+							 : bf_options_check_file_table(&table.values, r),
+						 r);
+}
+
 void
 bifang_option_check_format(List *options, BfOptionPlace place, const BifangFormat *format)
 {
@@ -330,6 +345,8 @@ bifang_option_check_format(List *options, BfOptionPlace place, const BifangForma
 			bifang_check_refusal(
 				bf_option_check_format(bifang_format_facts(), d, &format->facts, r), r);
 	}
+	if (bifang_format_takes(format, BF_OPTIONS_PLAIN_FILES))
+		check_file_options(options, place, format);
 }
 
 /* Nobody else can enter the data directory, and PostgreSQL refuses to start if they could. */

@@ -18,7 +18,6 @@
 #include "utils/memutils.h"
 #include "utils/rel.h"
 
-#include "pg/convert/clock.h"
 #include "pg/convert/literal.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/scan/read/import.h"
@@ -150,16 +149,12 @@ has_column(Oid relid, bool (*is_wanted)(Oid typid))
 void
 bifang_infer_time_zone(const BifangOptions *o)
 {
-	const char *name = pg_get_timezone_name(session_timezone);
-
 	if (!lacks_zone(o))
 		return;
-	bifang_set_table_option(o->relid, "time_zone", name);
-	if (!bifang_zone_is_utc(session_timezone) &&
-		(!o->format->values || o->value != BF_VALUES_BYTES) &&
+	bifang_set_table_option(o->relid, "time_zone", pg_get_timezone_name(session_timezone));
+	if ((!o->format->values || o->value != BF_VALUES_BYTES) &&
 		has_column(o->relid, depends_on_zone))
-		ereport(NOTICE, (errmsg("table \"%s\" gets the option time_zone '%s'",
-								get_rel_name(o->relid), name)));
+		bifang_import_tell_zone(get_rel_name(o->relid));
 }
 
 void

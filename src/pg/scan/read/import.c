@@ -15,6 +15,7 @@
 #include "utils/lsyscache.h"
 
 #include "iceberg/table/columns.h"
+#include "pg/convert/clock.h"
 #include "pg/convert/declared.h"
 #include "pg/convert/typemap.h"
 #include "pg/scan/read/kind.h"
@@ -348,6 +349,14 @@ bifang_import_location(BifangImport *im, const char *path)
 	else
 		bifang_import_option(im, "location", text);
 	return text != NULL;
+}
+
+void
+bifang_import_tell_zone(const char *table)
+{
+	if (!bifang_zone_is_utc(session_timezone))
+		ereport(NOTICE, (errmsg("table \"%s\" gets the option time_zone '%s'", table,
+								pg_get_timezone_name(session_timezone))));
 }
 
 void

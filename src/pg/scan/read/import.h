@@ -62,6 +62,8 @@ typedef struct BifangImport
 
 /* Do LIMIT TO and EXCEPT let the name through? */
 extern bool bifang_import_wants(const BifangImport *im, const char *table);
+/* Sends the notice that a new table gets the session's time zone, unless that is UTC. */
+extern void bifang_import_tell_zone(const char *table);
 /* The name of a file, directory or topic as PostgreSQL can hold it: too long ones are cut at a
  * character, as the server does with identifiers; what the database's encoding lacks becomes '?'.
  * Palloc'd. */

@@ -100,6 +100,13 @@ scale_of(const char *text)
 	return (int32) scale;
 }
 
+/* Until the extension's update, a table of the release before has neither option. */
+bool
+bifang_values_convert_offsets(const BifangOptions *o)
+{
+	return o->convert_offsets || o->time_zone == NULL;
+}
+
 bool
 bifang_values_try_type(BfField *f, Form_pg_attribute att)
 {
@@ -162,7 +169,7 @@ add_members(BfValueSpec *spec, const BifangOptions *o, Relation rel)
 		m.scale = m.in_base64 ? scale_of(co.base64_scale) : 0;
 		m.for_lake = o->feeds_parent;
 		m.clock = bifang_clock_of(bifang_options_zone(o));
-		m.converts_offsets = o->convert_offsets;
+		m.converts_offsets = bifang_values_convert_offsets(o);
 		m.nulls_out_of_range = o->out_of_range == BF_RANGE_NULL;
 		m.may_quote = bifang_may_read_all_rows(att->attrelid, att->attnum);
 		spec->members[spec->schema.n_fields++] = m;

@@ -25,6 +25,8 @@ typedef struct BifangLogColumns
 
 /* How keys or values are encoded, without their field. It has a registry of its own. */
 extern BfValueSource bifang_values_source(const BifangOptions *o, bool of_key);
+/* For BfValueMember.converts_offsets. */
+extern bool bifang_values_convert_offsets(const BifangOptions *o);
 /* Sets the type in which members are decoded for the column; false if there is none. */
 extern bool bifang_values_try_type(BfField *f, Form_pg_attribute att);
 /* Where the server reads time zones. */

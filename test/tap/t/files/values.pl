@@ -190,6 +190,8 @@ is(state_of("ALTER FOREIGN TABLE zoned OPTIONS (SET time_zone '$_')"), 'HV024', 
 is(state_of(q{CREATE FOREIGN TABLE lake_zone (a int) SERVER lake OPTIONS (time_zone 'UTC')}), 'HV00D', 'a lake table has none');
 sql("CREATE SCHEMA own; CREATE SCHEMA given; IMPORT FOREIGN SCHEMA x FROM SERVER lake INTO own OPTIONS (format 'csv', location '$dir/zones');
 	IMPORT FOREIGN SCHEMA x FROM SERVER lake INTO given OPTIONS (format 'csv', location '$dir/zones', time_zone 'Europe/Paris')");
+like((outcome($node, "SET TimeZone = 'Asia/Tokyo'; CREATE SCHEMA told; IMPORT FOREIGN SCHEMA x FROM SERVER lake INTO told OPTIONS (format 'csv', location '$dir/zones')"))[2],
+	qr/NOTICE: .* gets\ the\ option\ time_zone\ 'Asia\/Tokyo'/x, 'IMPORT names the zone too');
 is(zone_of('own.zones') . q{ } . zone_of('given.zones'), 'America/New_York Europe/Paris', 'IMPORT stores the zone of the session, or its own');
 
 append_to_file("$dir/offsets.csv", "t\n2026-03-01 23:30:00+02\n2026-03-01 23:30:00Z\n");
@@ -197,10 +199,52 @@ my $offsets = table_over('csv', "$dir/offsets.csv", 't timestamp', q{, convert_o
 is(sql("TABLE $offsets"), "2026-03-01 16:30:00\n2026-03-01 18:30:00", 'convert_offsets gives the time in that zone');
 
 sql("ALTER FOREIGN TABLE $offsets OPTIONS (DROP time_zone, DROP convert_offsets); ALTER FOREIGN TABLE zoned OPTIONS (DROP time_zone)");
+is(sql("TABLE $offsets"), "2026-03-01 21:30:00\n2026-03-01 23:30:00", 'a table from before these options converts offsets to UTC');
 my ($dump) = run_command([ 'pg_dump', '-t', 'zoned', '-t', $offsets, '-d', $node->connstr('postgres') ]);
 $node->safe_psql('postgres', "DROP FOREIGN TABLE zoned, $offsets; SET TimeZone = 'Asia/Tokyo';\n$dump");
 is(zone_of('zoned'), 'UTC', 'a table of a dump without the option has UTC');
 is(sql("TABLE $offsets"), "2026-03-01 21:30:00\n2026-03-01 23:30:00", 'and converts offsets to it');
+
+sql(qq{ALTER FOREIGN TABLE $offsets OPTIONS (DROP time_zone, DROP convert_offsets);
+	CREATE FUNCTION end_update(text) RETURNS void LANGUAGE C STRICT AS 'bifang_fdw', 'bifang_end_update';
+	SELECT end_update(extversion) FROM pg_extension WHERE extname = 'bifang_fdw'});
+is(zone_of($offsets) . sql("TABLE $offsets"), "UTC2026-03-01 21:30:00\n2026-03-01 23:30:00", 'and so does a table after the update');
+
+fed('own_time', 1, 'a int', undef, q{, value 'json'});
+is(sql(q{CREATE FOREIGN TABLE local_time ("timestamp" timestamp) SERVER k OPTIONS (topic 'own_time'); INSERT INTO local_time VALUES ('2030-07-01 09:30');
+	SELECT "timestamp" FROM own_time_raw; SELECT * FROM local_time WHERE "timestamp" = '2030-07-01 09:30'}),
+	"2030-07-01 09:30:00-04\n2030-07-01 09:30:00", "a record's own time is written and read in the table's zone");
+
+append_to_file("$dir/open.csv", "id,d,tz,n,word\n1,2026-03-01,2026-03-01 09:30:00+00,1.5,2026-03-01\n2,infinity,-infinity,Infinity,NaN\n");
+append_to_file("$dir/open.json", '{"id": 1, "d": "2026-03-01", "tz": "2026-03-01T09:30:00Z", "n": 1.5, "word": "2026-03-01"}
+	{"id": 2, "d": "infinity", "tz": "-infinity", "n": 2, "word": "NaN"}');
+is(sql('SELECT pg_typeof(d), d, pg_typeof(tz), tz, pg_typeof(n), pg_typeof(word) FROM ' . table_over($_, "$dir/open.$_", q{}) . ' WHERE id = 2'),
+	'date|infinity|timestamp with time zone|-infinity|numeric|text', "inferred dates of $_ have infinities") for qw(csv json);
+
+# ---- an option has its effect, or is refused
+
+for my $case ([ 'json', 'occurrence=2' ], [ 'parquet', 'inferred=bigint' ], [ 'csv', 'meta=pos' ], [ 'parquet', 'meta=row_id' ], [ 'json', 'meta=entry' ],
+	[ 'csv', undef, 'quote=', 'escape=!' ], [ 'csv', undef, 'header=false', 'match_by_name=true' ])
+{
+	my ($format, $of_column, @of_table) = @{$case};
+	my ($column, $table) = map { join ', ', map { s/=(.*)/ '$1'/rx } @{$_} } [ $of_column // 'column_name=a' ], [ "format=$format", "location=$dir/none", @of_table ];
+
+	like(sql("CREATE FOREIGN TABLE idle (a bigint OPTIONS ($column)) SERVER lake OPTIONS ($table)"), qr/^HV.*means\ nothing/x, "$format refuses $column @of_table");
+	sql("CREATE FOREIGN TABLE idle (a bigint) SERVER lake OPTIONS (format '$format', location '$dir/none');
+		UPDATE pg_attribute SET attfdwoptions = '{@{[ $of_column // 'column_name=a' ]}}' WHERE attrelid = 'idle'::regclass AND attnum = 1;
+		UPDATE pg_foreign_table SET ftoptions = ftoptions || '{@{[ join ',', @of_table ]}}' WHERE ftrelid = 'idle'::regclass");
+	($dump) = run_command([ 'pg_dump', '-t', 'idle', '-d', $node->connstr('postgres') ]);
+	is(join(q{|}, (outcome($node, "DROP FOREIGN TABLE idle;\n$dump\nDROP FOREIGN TABLE public.idle"))[ 0, 2 ]), '0|', 'unless a dump has it');
+}
+is(sql(q{CREATE FOREIGN TABLE no_lineage (id bigint OPTIONS (meta 'row_id')) SERVER k OPTIONS (topic 'own_time'); SELECT count(id), count(*) FROM no_lineage}),
+	'0|1', 'only a lake table has row ids');
+
+mkdir "$dir/$_" for 'keys', 'keys/day=01-02-2026', 'keys/day=01-02-2026/k=99999';
+append_to_file("$dir/keys/day=01-02-2026/k=99999/a.csv", "id\n1\n");
+is(sql('SELECT id, day FROM ' . table_over('csv', "$dir/keys", @{$_}) . q{ WHERE day > '2026-01-31'; SHOW DateStyle}), "1|2026-02-01\nISO, MDY", 'date_order applies to directories')
+  for [ 'id int, day date', q{, date_order 'dmy'} ], [q{id int, day date OPTIONS (date_order 'dmy')}];
+is(state_of('TABLE ' . table_over('csv', "$dir/keys", 'id int, k smallint')), '22P02', 'a directory can be out of range');
+is(sql('SELECT id FROM ' . table_over('csv', "$dir/keys", 'id int, k smallint', q{, out_of_range 'null'}) . ' WHERE k IS NULL'), 1, 'which the option makes NULL');
 
 # ---- times that a schema describes
 

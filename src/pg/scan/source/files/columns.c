@@ -18,7 +18,7 @@ key_field(BfArena *a, const BifangOptions *o, const char *path, const BifangFile
 	/* The name must not find a column of the file. */
 	BfField f = {.name = psprintf("%s/", key->directory)};
 
-	if (!bifang_hive_value(a, key, c->typid, c->typmod, bifang_options_zone(o), &f.initial_default))
+	if (!bifang_hive_value(a, key, c, o, &f.initial_default))
 		ereport(
 			ERROR,
 			(errcode(ERRCODE_INVALID_TEXT_REPRESENTATION),
@@ -88,10 +88,15 @@ bifang_files_columns(BfArena *a, const BifangOptions *o, const BfOpenFile *file,
 BifangFileColumn
 bifang_files_column_of(const BifangScan *s, const BifangColumn *c)
 {
-	const int32 *declared = bifang_files_work(s->work)->declared;
+	const BifangFilesWork *work = bifang_files_work(s->work);
+	const BfFlatTable *text = &work->set.declared;
+	BifangFileColumn out = {{s->cols.names[c->vector], c->occurrence, -1}, c->typid, c->typmod};
 
-	return (BifangFileColumn){
-		{s->cols.names[c->vector], c->occurrence, declared != NULL ? declared[c->attnum] : -1},
-		c->typid,
-		c->typmod};
+	if (work->declared == NULL)
+		return out;
+	out.is.declared = work->declared[c->attnum];
+	out.date_order = text->columns[out.is.declared].given.date_order;
+	if (out.date_order == BF_DATES_UNORDERED)
+		out.date_order = text->options->date_order;
+	return out;
 }

@@ -166,7 +166,7 @@ bifang_flat_declare(BifangFilesWork *work, const BifangOptions *o)
 			(BfValueMember){.unit = co.unit,
 							.may_quote = bifang_may_read_all_rows(att->attrelid, att->attnum),
 							.clock = bifang_clock_of(bifang_options_zone(o)),
-							.converts_offsets = o->convert_offsets,
+							.converts_offsets = bifang_values_convert_offsets(o),
 							.nulls_out_of_range = o->out_of_range == BF_RANGE_NULL};
 		if (co.member != NULL && bifang_format_takes(o->format, BF_OPTIONS_MEMBERS))
 			c->member.path = pstrdup(bifang_to_utf8(co.member));

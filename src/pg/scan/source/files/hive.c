@@ -6,6 +6,7 @@
 #include "catalog/pg_type.h"
 #include "common/string.h"
 #include "utils/date.h"
+#include "utils/guc.h"
 #include "utils/lsyscache.h"
 #include "utils/timestamp.h"
 
@@ -81,33 +82,59 @@ convert(BfArena *a, const char *text, Form_pg_attribute att, const BfField *fiel
 	(void) bf_vector_get(&v, 0, out);
 }
 
+/* Returns BF_ERR_LIMIT for a value that is out of range. */
+static BfStatus
+drop_error(BfError *unused)
+{
+	const int code = geterrcode();
+	const BfStatus status = bifang_drop_data_error(unused);
+
+	return code == ERRCODE_NUMERIC_VALUE_OUT_OF_RANGE || code == ERRCODE_DATETIME_FIELD_OVERFLOW
+			   ? BF_ERR_LIMIT
+			   : status;
+}
+
 /*
  * Parallel scans cannot start a subtransaction. The input functions of the built-in types in
  * bifang_hive_type() hold no resources when they reject a text, so catching the error is enough.
  */
-static bool
-try_convert(BfArena *a, const char *text, Form_pg_attribute att, const BfField *field,
-			const pg_tz *zone, BfValue *out)
+static BfStatus
+try_convert(BfArena *a, const char *text, Form_pg_attribute att, const BfField *field, BfValue *out)
 {
-	const int level =
-		bifang_literal_begin_in(bifang_literal_needs(att->atttypid) & BIFANG_LITERAL_ZONE, zone);
 	volatile BfStatus status = BF_OK;
 
-	BIFANG_GUARDED_BY(bifang_drop_data_error, status, convert(a, text, att, field, out), NULL);
-	bifang_literal_end(level);
-	return status == BF_OK;
+	BIFANG_GUARDED_BY(drop_error, status, convert(a, text, att, field, out), NULL);
+	return status;
+}
+
+/* Returns the argument for bifang_literal_end. Without an order, the session's counts, as in COPY.
+ */
+static int
+begin_settings(Oid typid, BfDateOrder order, const BifangOptions *o)
+{
+	const int needs = bifang_literal_needs(typid);
+	int level = bifang_literal_begin_in(needs & BIFANG_LITERAL_ZONE, bifang_options_zone(o));
+
+	if (order == BF_DATES_UNORDERED || (needs & BIFANG_LITERAL_TIMES) == 0)
+		return level;
+	level = level != 0 ? level : NewGUCNestLevel();
+	(void) set_config_option("DateStyle", order == BF_DATES_DMY ? "DMY" : "MDY", PGC_USERSET,
+							 PGC_S_SESSION, GUC_ACTION_SAVE, true, 0, false);
+	return level;
 }
 
 bool
-bifang_hive_value(BfArena *a, const BfHiveKey *key, Oid typid, int32 typmod, const pg_tz *zone,
-				  BfValue *out)
+bifang_hive_value(BfArena *a, const BfHiveKey *key, const BifangFileColumn *c,
+				  const BifangOptions *o, BfValue *out)
 {
 	const char *text = (const char *) key->value.ptr;
-	const BfField field = {.name = key->name, .type = bifang_hive_type(typid, typmod)};
-	FormData_pg_attribute att = {.attnum = 1, .atttypmod = typmod};
+	const BfField field = {.name = key->name, .type = bifang_hive_type(c->typid, c->typmod)};
+	FormData_pg_attribute att = {.attnum = 1, .atttypmod = c->typmod};
 	bool is_text = field.type.kind == BF_KIND_STRING;
+	BfStatus status;
+	int level;
 
-	att.atttypid = getBaseTypeAndTypmod(typid, &att.atttypmod);
+	att.atttypid = getBaseTypeAndTypmod(c->typid, &att.atttypmod);
 	*out = (BfValue){.type = field.type};
 	out->is_null =
 		text == NULL || ((!is_text || att.atttypid == NUMERICOID) && bf_hive_spells_null(key));
@@ -118,6 +145,11 @@ bifang_hive_value(BfArena *a, const BfHiveKey *key, Oid typid, int32 typmod, con
 		out->v.view = key->value;
 		return true;
 	}
-	return strlen(text) == key->value.len && pg_is_ascii(text) &&
-		   try_convert(a, text, &att, &field, zone, out);
+	if (strlen(text) != key->value.len || !pg_is_ascii(text))
+		return false;
+	level = begin_settings(att.atttypid, c->date_order, o);
+	status = try_convert(a, text, &att, &field, out);
+	bifang_literal_end(level);
+	out->is_null = status == BF_ERR_LIMIT && o->out_of_range == BF_RANGE_NULL;
+	return status == BF_OK || out->is_null;
 }

@@ -44,6 +44,20 @@ pass_options(BifangImport *im)
 			bifang_import_option(im, option->defname, defGetString(option));
 }
 
+static bool
+has_timestamps(const BfSchema *schema)
+{
+	for (int32 i = 0; i < schema->n_fields; i++)
+	{
+		const BfKind kind = schema->fields[i].type.kind;
+
+		if (kind == BF_KIND_TIMESTAMP || kind == BF_KIND_TIMESTAMP_NS ||
+			kind == BF_KIND_TIMESTAMPTZ || kind == BF_KIND_TIMESTAMPTZ_NS)
+			return true;
+	}
+	return false;
+}
+
 /* `paths` are the files of `location`. */
 static void
 import_table(BifangImport *im, BifangListing *listing, const char *name, const char *location,
@@ -83,6 +97,8 @@ import_table(BifangImport *im, BifangListing *listing, const char *name, const c
 		bifang_import_option(im, "raw_files", "true");
 	pass_options(im);
 	bifang_import_end(im);
+	if (im->own_table == NULL && o.time_zone == NULL && has_timestamps(&found->schema))
+		bifang_import_tell_zone(name);
 }
 
 static void

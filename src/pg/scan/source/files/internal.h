@@ -35,6 +35,7 @@ typedef struct BifangFileColumn
 	BfFileColumn is;
 	Oid typid;
 	int32 typmod;
+	BfDateOrder date_order; /* that a user has set */
 } BifangFileColumn;
 
 /* hive.c */
@@ -43,8 +44,8 @@ extern BfHiveLayout bifang_hive_layout(const BifangOptions *o, const char *path)
 /* The lake type in which a key is delivered to a column of the declared type. */
 extern BfType bifang_hive_type(Oid typid, int32 typmod);
 /* Returns false if the key's value is not valid input for the type. */
-extern bool bifang_hive_value(BfArena *a, const BfHiveKey *key, Oid typid, int32 typmod,
-							  const pg_tz *zone, BfValue *out);
+extern bool bifang_hive_value(BfArena *a, const BfHiveKey *key, const BifangFileColumn *c,
+							  const BifangOptions *o, BfValue *out);
 
 /* columns.c */
 /* Returns the field to ask the file's reader for, for each column, and sets BfFileRead.declared. */

@@ -57,12 +57,12 @@ static bool
 stats_of(void *arg, int32_t field, BfColumnStats *stats)
 {
 	Pruner *p = arg;
-	const BifangColumn *c = &p->scan->cols.list[field];
-	const BfHiveKey *key = bf_hive_find(p->keys, p->scan->cols.names[c->vector]);
+	const BifangFileColumn c = bifang_files_column_of(p->scan, &p->scan->cols.list[field]);
+	const BfHiveKey *key = bf_hive_find(p->keys, c.is.name);
 	BfValue value;
 
 	if (key == NULL || (!key->wins && p->in_files[field]) ||
-		!bifang_hive_value(p->arena, key, c->typid, c->typmod, c->zone, &value) ||
+		!bifang_hive_value(p->arena, key, &c, &p->scan->options, &value) ||
 		!bf_hive_key_stats(key, &value, stats))
 		return false;
 	p->assumed |= !key->wins;

@@ -17,6 +17,7 @@
 #include "utils/memutils.h"
 
 #include "read/readers/broker/kafka_columns.h"
+#include "pg/convert/clock.h"
 #include "pg/scan/source/values.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
@@ -28,6 +29,7 @@ typedef struct Column
 	Oid type;  /* without domains */
 	int field; /* BifangOutboxField; -1: none */
 	FmgrInfo output;
+	const BfClock *clock; /* of the table's time zone, if the type is timestamp */
 } Column;
 
 typedef struct Insert
@@ -64,6 +66,8 @@ time_of(const Column *c, Datum d)
 	int64 us = DatumGetInt64(d);
 	int64 ms = us / 1000 - (us % 1000 < 0) + (c->type == INT8OID ? 0 : BIFANG_UNIX_MSECS);
 
+	if (ms > -BF_CLOCK_END_S * 1000 && ms < PG_INT64_MAX / 2000)
+		ms = bf_clock_to_utc(c->clock, ms * 1000) / 1000;
 	if (ms <= 0 || (c->type != INT8OID && TIMESTAMP_NOT_FINITE(us)))
 		ereport(ERROR, (errcode(ERRCODE_DATETIME_VALUE_OUT_OF_RANGE),
 						errmsg("the time of a record must be finite and after 1970")));
@@ -230,6 +234,7 @@ bind_column(Column *c, const BifangOptions *o, Form_pg_attribute att)
 	c->name = pstrdup(NameStr(att->attname));
 	c->type = getBaseType(att->atttypid);
 	c->field = field_for(o, att, c->type);
+	c->clock = c->type == TIMESTAMPOID ? bifang_clock_of(bifang_options_zone(o)) : NULL;
 	fmgr_info(bifang_output_function(c->type), &c->output);
 }
 
