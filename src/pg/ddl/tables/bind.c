@@ -661,16 +661,30 @@ check_second_name(Oid relid, const AlterTableStmt *stmt)
 }
 
 static void
-check_mirror_stays_read_only(Oid relid)
+refuse_for_mirror(Oid relid, const char *change)
 {
+	ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+					errmsg("mirror \"%s\" cannot %s", get_rel_name(relid), change),
+					errdetail("It would differ from its source."),
+					errhint("Stop mirroring first, with bifang.drop_mirror() or "
+							"bifang.drop_mirror_schema().")));
+}
+
+/* A mirror stays read-only, and stays with its lake table, which may have got another name. */
+static void
+check_mirror_options(Oid relid, const List *options)
+{
+	BifangLakeTable row;
 	BifangOptions o;
 
-	if (bifang_binding_options(relid, &o) && !o.read_only && bifang_is_mirror(relid))
-		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-						errmsg("cannot make mirror \"%s\" writable", get_rel_name(relid)),
-						errdetail("It would differ from its source."),
-						errhint("Change the source, or stop mirroring with bifang.drop_mirror() or "
-								"bifang.drop_mirror_schema().")));
+	if (options == NIL || !bifang_is_mirror(relid) || !bifang_binding_options(relid, &o))
+		return;
+	if (bifang_option_in(options, "read_only") != NULL && !o.read_only)
+		refuse_for_mirror(relid, "become writable");
+	if ((bifang_option_in(options, "table") != NULL ||
+		 bifang_option_in(options, "namespace") != NULL) &&
+		!(bifang_lookup_now(&o, &row) && bifang_lake_writer(&row) == relid))
+		refuse_for_mirror(relid, "get another lake table");
 }
 
 static void
@@ -678,8 +692,7 @@ follow_alter(Oid relid, const Node *command)
 {
 	const List *options = bifang_altered_options(command);
 
-	if (bifang_option_in(options, "read_only") != NULL)
-		check_mirror_stays_read_only(relid);
+	check_mirror_options(relid, options);
 	if (bifang_binds_anew(command))
 		check_binding(relid);
 	else if (bifang_option_in(options, "read_only") != NULL)

@@ -1,6 +1,7 @@
 # A mirror may be late, but a query never gets a state that its source did not have. The mirrors are driven by hand.
 use strict;
 use warnings;
+use PostgreSQL::Test::Cluster;
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
@@ -52,6 +53,13 @@ sub stopped
 	$lake->safe_psql('postgres', 'CREATE DATABASE restored');
 	like($complaints . message("\\o /dev/null\n$dump\n\\o\nTABLE copy.b; TABLE copy.a", 'restored'), qr/\A1\|30\|[^\n]*has\ stopped/x, 'a dump succeeds, and has the state too');
 	$lake->safe_psql('postgres', 'DROP DATABASE restored');
+
+	my $standby = PostgreSQL::Test::Cluster->new('reads_standby');
+	$lake->backup('base');
+	$standby->init_from_backup($lake, 'base', has_streaming => 1);
+	$standby->start;
+	like(join(q{}, ($standby->psql('postgres', 'TABLE copy.b; TABLE copy.a'))[ 1, 2 ]), qr/\A1\|30\|.*has\ stopped/x, 'so has a standby');
+	$standby->stop;
 
 	acknowledge('copy.a');
 	is(sql($total), 130, 'its owner can accept it');
@@ -156,6 +164,8 @@ sub singles
 	sql(q{SELECT bifang.create_mirror('h1', 'one', 'lake'); SELECT bifang.create_mirror('h2', 'two', 'lake')});
 	is(sql($_), '55000', "a mirror is read-only: $_") for 'DELETE FROM one', 'INSERT INTO one VALUES (2)', 'UPDATE one SET n = 1', 'TRUNCATE one', 'ALTER TABLE one SET (read_only = false)',
 		'ALTER FOREIGN TABLE one OPTIONS (DROP read_only)', q{ALTER FOREIGN TABLE copy.b OPTIONS (SET read_only 'false')};
+	is(sql(qq{ALTER FOREIGN TABLE one OPTIONS (SET "table" '$_')}), '55000', "it keeps its lake table: $_") for qw(two t missing);
+	is(sql(q{SELECT FROM bifang.rename_table('lake', 'public', 'one', 'public', 'first'); ALTER FOREIGN TABLE one OPTIONS (SET "table" 'first'); SELECT n FROM one}), 100, 'under any name');
 	is(sql("$of{one} $sum"), 100, 'single mirrors of one moment can be joined');
 	is(sql("BEGIN; UPDATE h1 SET n = 70; UPDATE h2 SET n = 30; COMMIT; $of{one} $sum"), '40001', 'but not if only one has a transaction');
 	is(sql("$of{two} $sum; INSERT INTO twin (i) VALUES (1); $of{two} $sum"), "100\n100", 'whatever their positions are, if no change lies between them');
