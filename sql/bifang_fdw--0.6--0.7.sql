@@ -443,6 +443,13 @@ CREATE TRIGGER guard_rows AFTER INSERT OR UPDATE ON bifang.iceberg_tables
 	FOR EACH ROW EXECUTE FUNCTION bifang.guard_rows();
 ALTER TABLE bifang.iceberg_tables ENABLE ALWAYS TRIGGER guard_rows;
 
+-- Feeds -------------------------------------------------------------------------------------------
+
+CREATE EVENT TRIGGER bifang_on_create_trigger ON ddl_command_end WHEN TAG IN ('CREATE TRIGGER')
+	EXECUTE FUNCTION bifang.on_table_command();
+COMMENT ON EVENT TRIGGER bifang_on_create_trigger IS 'Refuses a trigger that the feed of its table would not fire.';
+ALTER EVENT TRIGGER bifang_on_create_trigger ENABLE ALWAYS;
+
 -- Dumps with rows ---------------------------------------------------------------------------------
 
 CREATE FUNCTION bifang.dumped_position("table" regclass, consumer text) RETURNS text

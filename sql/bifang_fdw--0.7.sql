@@ -1806,6 +1806,10 @@ CREATE EVENT TRIGGER bifang_on_table_command_end ON ddl_command_end
 COMMENT ON EVENT TRIGGER bifang_on_table_command_end IS
 	'follows renamed foreign tables, and validates new constraints against the rows of lake tables';
 ALTER EVENT TRIGGER bifang_on_table_command_end ENABLE ALWAYS;
+CREATE EVENT TRIGGER bifang_on_create_trigger ON ddl_command_end WHEN TAG IN ('CREATE TRIGGER')
+	EXECUTE FUNCTION bifang.on_table_command();
+COMMENT ON EVENT TRIGGER bifang_on_create_trigger IS 'Refuses a trigger that the feed of its table would not fire.';
+ALTER EVENT TRIGGER bifang_on_create_trigger ENABLE ALWAYS;
 CREATE EVENT TRIGGER bifang_on_comment ON ddl_command_end WHEN TAG IN ('COMMENT')
 	EXECUTE FUNCTION bifang.on_table_command();
 COMMENT ON EVENT TRIGGER bifang_on_comment IS 'Gives lake tables the comments of their foreign tables.';

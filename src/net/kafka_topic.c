@@ -138,6 +138,17 @@ bf_kafka_origin(BfKafkaClient *c, const char *topic, int32_t partition, uint64_t
 }
 
 BfStatus
+bf_kafka_time_at(BfKafkaClient *c, const char *topic, int32_t partition, int64_t offset,
+				 int64_t *time_ms, BfError *err)
+{
+	BfiKafkaFirst f;
+
+	BF_TRY(bfi_kafka_fetch_first(c, topic, partition, offset, &f, err));
+	*time_ms = f.time_ms;
+	return BF_OK;
+}
+
+BfStatus
 bf_kafka_window_shows(BfKafkaClient *c, const char *topic, const BfKafkaWitness *w, bool *out,
 					  BfError *err)
 {

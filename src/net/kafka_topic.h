@@ -49,6 +49,9 @@ extern BfStatus bf_kafka_witness(BfKafkaClient *c, const char *topic, int32_t pa
 /* A hash of the first record of a partition that starts at 0; 0 if it has none. */
 extern BfStatus bf_kafka_origin(BfKafkaClient *c, const char *topic, int32_t partition,
 								uint64_t *hash, BfError *err) BF_MUST_CHECK;
+/* The timestamp of the first record at that offset or behind it. */
+extern BfStatus bf_kafka_time_at(BfKafkaClient *c, const char *topic, int32_t partition,
+								 int64_t offset, int64_t *time_ms, BfError *err) BF_MUST_CHECK;
 /* Has the client's window (kafka_window.h) exactly that record? Asks no broker. */
 extern BfStatus bf_kafka_window_shows(BfKafkaClient *c, const char *topic, const BfKafkaWitness *w,
 									  bool *out, BfError *err) BF_MUST_CHECK;

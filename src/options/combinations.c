@@ -252,6 +252,12 @@ check_decoding(const BfTableOptions *o, BfRefusal *r)
 		return bf_refuse(r, BF_REFUSED_MISSING, NULL, NULL,
 						 "option \"envelope\" needs option \"feeds_parent\", and values in "
 						 "JSON, Avro or protobuf");
+	if (o->snapshots != BF_SNAPSHOTS_ERROR && o->envelope == BF_ENVELOPE_NONE)
+		return bf_refuse(r, BF_REFUSED_MISSING, NULL, NULL,
+						 "option \"snapshots\" needs option \"envelope\"");
+	if (o->ignored_members != NULL && !bf_values_have_members(o->value))
+		return bf_refuse(r, BF_REFUSED_MISSING, NULL, NULL,
+						 "option \"ignored_members\" needs values in JSON, Avro or protobuf");
 	if (o->value_rows == BF_VALUE_ROWS_ARRAY && !bf_values_have_members(o->value))
 		return bf_refuse(r, BF_REFUSED_MISSING, NULL, NULL,
 						 "value_rows 'array' needs values in JSON, Avro or protobuf");

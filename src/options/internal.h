@@ -69,6 +69,7 @@ extern const BfOptionType bfi_option_DROPPED_PARTITIONS;
 extern const BfOptionType bfi_option_REPLICA_IDENTITY;
 extern const BfOptionType bfi_option_VALUE_ROWS;
 extern const BfOptionType bfi_option_ENVELOPE;
+extern const BfOptionType bfi_option_SNAPSHOTS;
 extern const BfOptionType bfi_option_TIME_UNIT;
 extern const BfOptionType bfi_option_BROKERS_DOWN;
 extern const BfOptionType bfi_option_META;

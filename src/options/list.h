@@ -84,6 +84,7 @@
 #define BF_OPTION_TYPE_FRAMING BfValueFraming
 #define BF_OPTION_TYPE_VALUE_ROWS BfValueRows
 #define BF_OPTION_TYPE_ENVELOPE BfEnvelope
+#define BF_OPTION_TYPE_SNAPSHOTS BfSnapshots
 #define BF_OPTION_TYPE_TIME_UNIT BfTimeUnit
 #define BF_OPTION_TYPE_BROKERS_DOWN BfBrokersDown
 #define BF_OPTION_TYPE_BAD_MEMBERS BfBadMembers
@@ -140,6 +141,18 @@
 	  VALUE("none"), ANYONE, CLUSTERS, \
 	  "With debezium, the values of a topic that feeds a lake table are Debezium's change " \
 	  "events.") \
+	X(ignored_members, "ignored_members", TEXT, ON_TABLE, \
+	  NO_DEFAULT, ANYONE, CLUSTERS, \
+	  "Members that a feed leaves out, with commas between them. Any other member of a change " \
+	  "event needs a column.") \
+	X(snapshots, "snapshots", SNAPSHOTS, ON_TABLE, \
+	  VALUE("error"), ANYONE, CLUSTERS, \
+	  "What a feed does when Debezium sends its table again: stop, replace all rows, or keep " \
+	  "the rows that the snapshot lacks.") \
+	X(fixed_scales, "fixed_scales", BOOL, ON_TABLE, \
+	  VALUE("false"), ANYONE, CLUSTERS, \
+	  "Lets a feed use base64_scale. If the source then changes a scale, the feed stores wrong " \
+	  "numbers.") \
 	X(brokers_down, "brokers_down", BROKERS_DOWN, ON_SERVER | ON_TABLE, \
 	  VALUE("error"), ANYONE, CLUSTERS, \
 	  "With warn, a query of a fed table whose brokers cannot be reached returns the ingested "    \
@@ -762,6 +775,14 @@
 	X(key_member, "key_member", TEXT, ON_COLUMN, \
 	  NO_DEFAULT, ANYONE, RECORDS, \
 	  "As member, for the record's key.")                                                          \
+	X(former_names, "former_names", TEXT, ON_COLUMN, \
+	  NO_DEFAULT, ANYONE, RECORDS, \
+	  "Names under which older records have the member, the newest first. RENAME COLUMN sets " \
+	  "it on a feed.") \
+	X(if_absent, "if_absent", TEXT, ON_COLUMN, \
+	  TOLD("null; on a feed the column's default"), ANYONE, RECORDS, \
+	  "The member's value in records that lack it, as JSON. ADD COLUMN sets it on a feed of " \
+	  "change events.") \
 	X(unit, "unit", TIME_UNIT, ON_COLUMN, \
 	  TOLD("the schema's, else ms; days for a date"), ANYONE, DECODED, \
 	  "Unit of a date or time that records give as a number.")                                     \

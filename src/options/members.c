@@ -4,10 +4,9 @@
 #include "options/members.h"
 
 bool
-bf_column_row_hides(const BfTableOptions *o, const BfColumnOptions *co, const char *name)
+bf_column_row_hides(const BfTableOptions *o, const BfColumnOptions *co)
 {
-	return o->envelope != BF_ENVELOPE_NONE && co->column_name == NULL &&
-		   strcmp(name, "partition") != 0 && strcmp(name, "offset") != 0;
+	return (o->envelope != BF_ENVELOPE_NONE || co->former_names != NULL) && co->column_name == NULL;
 }
 
 static BfStatus
@@ -48,13 +47,15 @@ BfStatus
 bf_column_member(const BfTableOptions *o, const BfSchema *log, int32_t value_field,
 				 const BfRecordColumn *c, BfValueMember *out, BfRefusal *r)
 {
-	const bool is_own = !bf_column_row_hides(o, c->options, c->name);
+	const bool is_own = !bf_column_row_hides(o, c->options);
 	const int32_t field = is_own ? bf_schema_find_name(log, c->name) : -1;
 
 	*out = (BfValueMember){.of_key = c->options->key_member != NULL, .unit = c->options->unit};
 	out->path = out->of_key ? c->options->key_member : c->options->member;
 	if (out->path != NULL)
 		return check_given(o, c, out->of_key, r);
+	out->may_hide =
+		field >= 0 && c->options->column_name == NULL && bf_values_have_members(o->value);
 	if (field == value_field || (is_own && strcmp(c->name, "key") == 0))
 	{
 		out->of_key = field != value_field;
@@ -68,6 +69,9 @@ bf_column_member(const BfTableOptions *o, const BfSchema *log, int32_t value_fie
 	{
 		out->is_named = true;
 		out->in_row = o->envelope != BF_ENVELOPE_NONE;
+		if (out->in_row && (strcmp(c->name, "partition") == 0 || strcmp(c->name, "offset") == 0))
+			out->absence_hint = "To read Kafka's own number, give the column's name to its option "
+								"\"column_name\". Otherwise set its option \"if_absent\".";
 		return pointer_to(r->arena, c->name, &out->path, &r->err);
 	}
 	return BF_OK;

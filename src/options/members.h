@@ -15,10 +15,9 @@ typedef struct BfRecordColumn
 	bool is_bytes;		  /* the column has type bytea */
 } BfRecordColumn;
 
-/* True if the column reads a field of a change event's row, which hides any built-in record column
- * of the same name. */
-extern bool
-bf_column_row_hides(const BfTableOptions *o, const BfColumnOptions *co, const char *name);
+/* True if the column reads a member even if the log has a field of its name: in a change event's
+ * row, and after a rename. */
+extern bool bf_column_row_hides(const BfTableOptions *o, const BfColumnOptions *co);
 /* Determines which member of a record's key or value a column reads. out->path is NULL if it reads
  * none, and "" for the whole decoded key or value; otherwise it points into the options or into the
  * BfRefusal's arena. */

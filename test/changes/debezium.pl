@@ -2,10 +2,9 @@
 # The events reach the lake tables through librdkafka's mock of a cluster. run.sh starts this file.
 use strict;
 use warnings;
-use IPC::Run;
-use Time::HiRes qw(sleep);
 use PostgreSQL::Test::Utils;
 use Test::More;
+use Debezium qw(start_engine await_engine engine_records stop_engine);
 use Lake;
 use Mirrors qw(allow_mirrors difference_query);
 use Peer;
@@ -14,7 +13,6 @@ use Peer;
 my $PORTION_BYTES = 3_000_000;
 my %key_of = (pgbench_accounts => 'aid', pgbench_tellers => 'tid', pgbench_branches => 'bid', pgbench_history => undef, docs => 'id');
 my %schemas = (plain => 'false', typed => 'true');
-my $dir = PostgreSQL::Test::Utils::tempdir();
 my $brokers = start_peer();
 my $node = new_lake('debezium', fsync => 'off', jit => 'off', log_statement => 'none', listen_addresses => '127.0.0.1',
 	'bifang.worker' => 'on', 'bifang.worker_naptime' => 2, 'bifang.worker_launch_interval' => 1);
@@ -23,29 +21,12 @@ allow_mirrors($node);
 $node->restart;
 sub sql { my ($sql) = @_; return $node->safe_psql('postgres', "SET client_min_messages = error; $sql"); }
 
-sub start_engine
+sub await_mark
 {
-	my ($name) = @_;
-	my $classes = $ENV{BIFANG_DEBEZIUM};
-	my $input = q{};
-
-	return IPC::Run::start([ qw(nice java -Xmx512m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp), "$classes:$classes/*", 'DebeziumEvents', $node->port, $name,
-		$schemas{$name}, "$dir/$name" ], \$input, '&>', "$dir/$name.log");
-}
-
-# Returns when the engine has written the event of a new row with that text.
-sub await_engine
-{
-	my ($name, $engine, $text) = @_;
+	my ($engine, $text) = @_;
 
 	sql("INSERT INTO marks VALUES ('$text')");
-	while (system('grep', '-qs', $text, "$dir/$name") != 0)
-	{
-		BAIL_OUT('Debezium has ended: ' . slurp_file("$dir/$name.log")) if !$engine->pumpable;
-		$engine->pump_nb;
-		sleep 0.5;
-	}
-	return;
+	return await_engine($engine, $text);
 }
 
 sub create_feed
@@ -57,10 +38,10 @@ sub create_feed
 
 	peer("create $copy 4");
 	sql(qq{CREATE FOREIGN TABLE $copy ($columns) SERVER lake OPTIONS (worker 'false'} . ($key_of{$table} ? ", primary_key '$key_of{$table}'" : q{}) . qq{);
-		CREATE FOREIGN TABLE ${copy}_raw (key text, value text) SERVER k OPTIONS (topic '$copy');
+		CREATE FOREIGN TABLE ${copy}_raw (key text, value text, headers jsonb) SERVER k OPTIONS (topic '$copy');
 		CREATE FOREIGN TABLE ${copy}_topic () INHERITS ($copy) SERVER k OPTIONS (topic '$copy', feeds_parent 'true', value 'json', envelope 'debezium')});
 	sql("ALTER FOREIGN TABLE ${copy}_topic ALTER mtime OPTIONS (unit 'us')") if $name eq 'plain' && $table eq 'pgbench_history';
-	sql("ALTER FOREIGN TABLE ${copy}_topic ALTER price OPTIONS (base64_scale '2')") if $name eq 'plain' && $table eq 'docs';
+	sql("ALTER FOREIGN TABLE ${copy}_topic ALTER price OPTIONS (base64_scale '2'), OPTIONS (fixed_scales 'true')") if $name eq 'plain' && $table eq 'docs';
 	return $copy;
 }
 
@@ -74,12 +55,11 @@ sub produce
 # The last portion stays in the topic. Returns the kinds of events.
 sub send_events
 {
-	my ($name, $table, $copy) = @_;
+	my ($engine, $table, $copy) = @_;
 	my ($portion, %kinds) = (q{});
 
-	for my $line (split /^/m, slurp_file("$dir/$name"))
+	for my $line (engine_records($engine, $table))
 	{
-		next if $line !~ s/^$name\.public\.$table\t//;
 		$kinds{ $line =~ /"op":"(\w)"/ ? $1 : 'tombstone' } = 1;
 		$kinds{unavailable} = 1 if index($line, '__debezium_unavailable_value') >= 0;
 		if (length $portion > $PORTION_BYTES)
@@ -107,15 +87,15 @@ sql(qq{CREATE SERVER k FOREIGN DATA WRAPPER bifang_fdw OPTIONS (format 'kafka', 
 	SELECT add_docs(1, 5);
 	INSERT INTO pgbench_history (delta) VALUES (1);
 	CREATE PUBLICATION debezium FOR TABLE marks, } . join ', ', sort keys %key_of);
-my %engines = map { $_ => start_engine($_) } keys %schemas;
+my %engines = map { $_ => start_engine('postgres', $node->port, $_, 'skipped.operations=none', "converter.schemas.enable=$schemas{$_}") } keys %schemas;
 sql("SELECT bifang.create_mirror('$_', '${_}_mirror', 'lake')") for sort keys %key_of;
-await_engine($_, $engines{$_}, "began_$_") for keys %engines;
+await_mark($engines{$_}, "began_$_") for keys %engines;
 
 system_or_bail(qw(pgbench -c 4 -t 1000), $node->connstr('postgres'));
 sql(q{DELETE FROM pgbench_accounts WHERE aid % 100 = 0; UPDATE pgbench_accounts SET aid = -aid WHERE aid % 1000 = 10;
 	TRUNCATE docs; SELECT add_docs(6, 30); UPDATE docs SET price = -price; DELETE FROM docs WHERE id % 7 = 0; UPDATE docs SET body = 'short' WHERE id % 2 = 0});
-await_engine($_, $engines{$_}, "ended_$_") for keys %engines;
-$_->finish for values %engines;
+await_mark($engines{$_}, "ended_$_") for keys %engines;
+stop_engine($_) for values %engines;
 
 # ---- the copies
 
@@ -131,7 +111,7 @@ for my $name (sort keys %schemas)
 	{
 		my $copy = create_feed($name, $table);
 
-		$kinds{$_} = 1 for send_events($name, $table, $copy);
+		$kinds{$_} = 1 for send_events($engines{$name}, $table, $copy);
 		is(sql(difference_query($table, $copy)), "$rows{$table}|0|0", "$copy with the topic's newest records");
 		sql("SELECT bifang.flush('$copy')");
 		is(sql(difference_query($table, "ONLY $copy")), "$rows{$table}|0|0", "$copy in Parquet");

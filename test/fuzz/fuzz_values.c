@@ -91,7 +91,9 @@ read_as_change(BfField member, BfEnvelope envelope, const uint8_t *data, size_t 
 						.schema = {0, 5, fields},
 						.reason_field = 1,
 						.members = members,
-						.changes = &changes};
+						.changes = &changes,
+						.envelope = envelope,
+						.is_feed = true};
 	BfProjection wanted = {&spec.schema, asked, 2, false}, below;
 	BfReader log = {next, name};
 	BfValueDecoder *d;
@@ -114,8 +116,8 @@ read_as_change(BfField member, BfEnvelope envelope, const uint8_t *data, size_t 
 		FUZZ_CHECK((b == NULL) == (bad == 1));
 		if (b != NULL)
 		{
-			FUZZ_CHECK(b->cols[1].data.view[0].len == sizeof change + 5);
 			memcpy(&change, b->cols[1].data.view[0].ptr, sizeof change);
+			FUZZ_CHECK(b->cols[1].data.view[0].len == sizeof change + 5 + change.key_bytes);
 			FUZZ_CHECK(change.kind != BF_EVENT_DELETE || bf_vector_get(&b->cols[0], 0, &v));
 		}
 	}

@@ -76,17 +76,26 @@ is($member->(), q{}, 'a group with members is left alone, with a warning');
 
 # ---- a topic that is made again between two looks, which no connection notices
 
-fed('again', q{});
-sql(q{CREATE FOREIGN TABLE again_raw (value text) SERVER again OPTIONS (topic 'again'); INSERT INTO again_raw VALUES ('old')});
-becomes('SELECT count(*) FROM ONLY again', 1, 'a follower has the first record of a topic');
-my @followers = split /\n/, sql(q{SELECT pid FROM pg_stat_activity WHERE backend_type = 'bifang feed'});
-kill 'STOP', @followers;
-peer('drop again');
-1 until eval { peer('create again 1 1'); 1 };
-sql(q{INSERT INTO again_raw VALUES ('new'), ('new')});
-kill 'CONT', @followers;
-becomes(q{SELECT problem ~ 'was made again' FROM bifang.lag WHERE table_name = 'again'}, 't', 'it notices another topic of that name');
-is(sql('SELECT value FROM ONLY again'), 'old', 'and has ingested none of it');
+for my $case ([ 'again', 'now()' ], [ 'backdated', q{now() - interval '1 day'} ])
+{
+	my ($name, $time) = @{$case};
+
+	fed($name, q{});
+	sql(qq{CREATE FOREIGN TABLE ${name}_raw (value text, "timestamp" timestamptz) SERVER $name OPTIONS (topic '$name')});
+	for my $n (1 .. 3)
+	{
+		sql("INSERT INTO ${name}_raw VALUES ('old')");
+		becomes("SELECT count(*) FROM ONLY $name", $n, "a follower has record $n of a topic");
+	}
+	my @followers = split /\n/, sql(q{SELECT pid FROM pg_stat_activity WHERE backend_type = 'bifang feed'});
+	kill 'STOP', @followers;
+	peer("drop $name");
+	1 until eval { peer("create $name 1 1"); 1 };
+	sql("INSERT INTO ${name}_raw SELECT 'new', $time FROM generate_series(1, 5)");
+	kill 'CONT', @followers;
+	becomes("SELECT problem ~ 'was made again' FROM bifang.lag WHERE table_name = '$name'", 't', "it notices another topic of that name, with records of $time");
+	is(sql("SELECT DISTINCT value FROM ONLY $name"), 'old', 'and has ingested none of it');
+}
 
 $node->stop;
 done_testing();

@@ -14,10 +14,11 @@ TEST(exec_kafka_ingest_witness)
 		EXPECT_EQ(bf_ingest_probe_record(&mark, p).partition, -1);
 }
 
-/* None of these partitions has a witness, so the brokers are not asked. */
+/* The caller vouches for the first partition and the others end early or start late, so the brokers
+ * are not asked. */
 TEST(exec_kafka_ingest_loss)
 {
-	char *texts[] = {"-1:0:0", "-1:0:0", "-1:0:0", "-1:0:5", "-1:0:0"};
+	char *texts[] = {"", "-1:0:0", "-1:0:0", "-1:0:5", "-1:0:0"};
 	const BfIngestOffsets mark = {5, (int64_t[]){10, 10, 10, 10, 10}, .witnesses = texts};
 	BfIngestTopic t = {test_arena(), "t",
 					   .m = {4, (int64_t[]){2, 13, 2, 0}, (int64_t[]){20, 20, 6, 0}}};

@@ -5,10 +5,17 @@
 
 #include "access/table.h"
 #include "catalog/pg_inherits.h"
+#include "catalog/pg_trigger.h"
+#include "catalog/pg_type.h"
+#include "commands/trigger.h"
+#include "common/hashfn.h"
 #include "storage/lmgr.h"
+#include "utils/builtins.h"
+#include "utils/json.h"
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 #include "utils/rel.h"
+#include "utils/timestamp.h"
 
 #include "pg/catalog/point.h"
 #include "pg/catalog/position.h"
@@ -105,26 +112,34 @@ bifang_feeds_check_parent(Oid relid)
 				 errhint("Detach it. A table that INHERITS from another one can be fed.")));
 }
 
+/* Only a table with a key has its rows updated and deleted by a feed. */
 void
-bifang_feeds_check_rename(Oid relid, const char *column)
+bifang_feeds_check_rules(Oid relid)
 {
-	bifang_foreach (const BifangOptions, options, bifang_feeds_of(relid, true))
-	{
-		Oid feed = options->relid;
-		AttrNumber attnum = get_attnum(feed, column);
-		BifangColumnOptions o;
+	static const char hint[] = "Or feed the table by a statement, with bifang.create_feed().";
+	const BifangOptions *o = options_of(relid);
+	const int events = TRIGGER_TYPE_INSERT |
+					   (o->primary_key != NULL ? TRIGGER_TYPE_UPDATE | TRIGGER_TYPE_DELETE : 0);
+	Relation rel = table_open(relid, NoLock);
 
-		if (attnum <= 0)
-			continue;
-		bifang_column_options_get(feed, attnum, &o);
-		if (o.column_name == NULL && o.member == NULL && o.key_member == NULL &&
-			o.meta == BF_FACT_NONE)
-			ereport(ERROR,
-					(errcode(ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST),
-					 errmsg("\"%s\" matches column \"%s\" to a record member by its name",
-							get_rel_name(feed), column),
-					 errhint("Set the column option \"column_name\" to the current name first.")));
+	for (int i = 0; rel->trigdesc != NULL && i < rel->trigdesc->numtriggers; i++)
+	{
+		const Trigger *t = &rel->trigdesc->triggers[i];
+
+		if (!t->tgisinternal && t->tgenabled != TRIGGER_DISABLED && (t->tgtype & events) != 0)
+			ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+							errmsg("trigger \"%s\" cannot fire for the records that feed \"%s\"",
+								   t->tgname, RelationGetRelationName(rel)),
+							errhint("Drop or disable the trigger. %s", hint)));
 	}
+	if (o->on_conflict == BF_CONFLICT_IGNORE && o->primary_key != NULL)
+		ereport(ERROR,
+				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+				 errmsg("option \"on_conflict\" cannot apply to the records that feed \"%s\"",
+						RelationGetRelationName(rel)),
+				 errdetail("A record replaces the row with its key."),
+				 errhint("Drop the option. %s", hint)));
+	table_close(rel, NoLock);
 }
 
 static void
@@ -318,4 +333,78 @@ bifang_feed_mark_in(const BifangFeedState *state, const BfIceTable *t)
 			? state->offsets
 			: bf_ice_property(t->metadata, bifang_feed_property(state->topic)),
 		state->topic);
+}
+
+/* A change that is applied twice leaves the same row. */
+void
+bifang_feed_check_mark(const BifangOptions *feed, const BifangFeedMark *mark)
+{
+	const BifangOptions *table = mark->past.is_outdated ? bifang_feed_target(feed) : NULL;
+
+	if (table != NULL && (table->primary_key == NULL || !feed->feeds_parent))
+		ereport(ERROR,
+				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+				 errmsg("\"%s\" has rows that are newer than its offsets in topic \"%s\"",
+						get_rel_name(table->relid), feed->topic),
+				 errdetail("The table was recovered with the offsets of its last flush."),
+				 errhint("Delete the later rows from ONLY the table and call bifang.acknowledge(), "
+						 "or skip their records with bifang.seek_feed().")));
+}
+
+/* ---- expired rows ---- */
+
+static uint32
+expiry_rule(const BifangOptions *table)
+{
+	const char *rule = psprintf("%s %s", table->retention, table->retention_column);
+
+	return hash_bytes((const unsigned char *) rule, (int) strlen(rule)) | 1;
+}
+
+void
+bifang_feeds_note_expiry(const BifangOptions *table, int64 table_id, Timestamp before)
+{
+	bifang_foreach (BifangFeedState, s, bifang_feed_states(table_id, NULL))
+	{
+		BifangFeedMark mark = bifang_feed_mark_parse(s->offsets, s->topic);
+
+		if (mark.n == 0 ||
+			(mark.past.expiry_rule == expiry_rule(table) && mark.past.expired_before >= before))
+			continue;
+		mark.past.expired_before = before;
+		mark.past.expiry_rule = expiry_rule(table);
+		s->offsets = bifang_feed_mark_text(&mark);
+		bifang_feed_state_store(s);
+	}
+}
+
+BifangExpiry
+bifang_feed_expiry(Oid relid, const BifangFeedPast *past)
+{
+	const BifangOptions *table = past->expiry_rule != 0 ? options_of(relid) : NULL;
+	BifangExpiry e = {.before = TimestampGetDatum(past->expired_before)};
+
+	if (table == NULL || table->retention == NULL || table->retention_column == NULL ||
+		past->expiry_rule != expiry_rule(table) || !IS_VALID_TIMESTAMP(past->expired_before))
+		return e;
+	e.attnum = get_attnum(relid, table->retention_column);
+	e.type = e.attnum > 0 ? getBaseType(get_atttype(relid, e.attnum)) : InvalidOid;
+	if (e.type == DATEOID)
+		e.before = DirectFunctionCall1(timestamp_date, e.before);
+	else if (e.type != TIMESTAMPOID && e.type != TIMESTAMPTZOID)
+		e.attnum = 0;
+	return e;
+}
+
+char *
+bifang_expiry_condition(Oid relid, const BifangFeedPast *past)
+{
+	const BifangExpiry expiry = bifang_feed_expiry(relid, past);
+
+	if (expiry.attnum == 0)
+		return pstrdup("false");
+	return psprintf("%s OPERATOR(pg_catalog.<) '%s'::%s",
+					quote_identifier(get_attname(relid, expiry.attnum, false)),
+					JsonEncodeDateTime(NULL, expiry.before, expiry.type, NULL),
+					format_type_be_qualified(expiry.type));
 }

@@ -18,6 +18,7 @@
 
 #include "postgres.h"
 
+#include "datatype/timestamp.h"
 #include "utils/snapshot.h"
 
 #include "read/value/ingest_offsets.h"
@@ -98,8 +99,29 @@ extern bool bifang_feed_mark(const BifangOptions *feed, Snapshot snap, BifangFee
 
 /* Raises when the server would read the table without its feeds. */
 extern void bifang_feeds_check_parent(Oid relid);
-/* Raises when a feed would take the column for another part of its records under another name. */
-extern void bifang_feeds_check_rename(Oid relid, const char *column);
+/* Raises if the table has a trigger or an option that a feed which inherits would pass over. */
+extern void bifang_feeds_check_rules(Oid relid);
+
+/* The rows that a table's retention has deleted, and that its feeds therefore leave out. */
+typedef struct BifangExpiry
+{
+	AttrNumber attnum; /* of the table; 0: there are none */
+	Oid type;		   /* date, timestamp or timestamptz */
+	Datum before;
+} BifangExpiry;
+
+/* Notes in the marks of the table's feeds that its retention deletes the rows before that time. The
+ * caller holds bifang_lock_feeds. */
+extern void bifang_feeds_note_expiry(const BifangOptions *table, int64 table_id, Timestamp before);
+/* A change of the retention's options voids what was noted. */
+extern BifangExpiry bifang_feed_expiry(Oid relid, const BifangFeedPast *past);
+/* The condition in SQL that these rows meet. */
+extern char *bifang_expiry_condition(Oid relid, const BifangFeedPast *past);
+
+/* So many skipped records without a row between them are an alert. */
+#define BIFANG_SKIPPED_ALERT 10
+/* Raises if the feed would store rows twice from this mark on. */
+extern void bifang_feed_check_mark(const BifangOptions *feed, const BifangFeedMark *mark);
 
 extern char *bifang_feed_property(const char *topic);
 /* Returns the mark of a state, or else that of the table's property; `t` may be NULL. */

@@ -226,6 +226,8 @@ bifang_on_table_command(PG_FUNCTION_ARGS)
 		begin_command(trigger->parsetree);
 	else if (IsA(trigger->parsetree, CommentStmt))
 		bifang_comment_note((const CommentStmt *) trigger->parsetree);
+	else if (IsA(trigger->parsetree, CreateTrigStmt))
+		bifang_feed_checks_follow(trigger->parsetree);
 	else
 		end_command(trigger->parsetree);
 	PG_RETURN_NULL();

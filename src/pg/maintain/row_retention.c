@@ -2,9 +2,9 @@
  * pg/maintain/row_retention.c: the worker's job for the options retention and retention_column.
  *
  * The job is an ordinary DELETE by the table's owner, so triggers and keys see no difference. Its
- * changes are marked, for the consumers that leave them out. The column's bounds in the manifests
- * tell when it is due, and up to which time it deletes (lake/policy/retention.h). No data file is
- * read for that.
+ * changes are marked, for the consumers that leave them out, and feeds do not bring the rows back.
+ * The column's bounds in the manifests tell when it is due, and up to which time it deletes
+ * (lake/policy/retention.h). No data file is read for that.
  *
  * Times are Timestamps: in UTC if the column or its field in the lake has a zone, and else of the
  * session's time zone. A date counts as its last microsecond.
@@ -191,19 +191,26 @@ run_as_owner(Oid relid, int64 table_id)
 					 .snapshot_id = -1};
 	BifangTable t;
 	Retention r = {&t.options, &t.row, job.started_at};
+	Timestamp cutoff;
 
 	bifang_table_open(relid, GetActiveSnapshot(), CurrentMemoryContext, &t);
 	if (t.row.id != table_id || t.options.retention == NULL)
 		return true;
 	survey(&r);
-	if (!bifang_try_lock_table(table_id, BIFANG_TABLE_WRITE) ||
-		!bifang_lock_rows(table_id, BIFANG_ROWS_CHANGE, false) ||
+	if (!bifang_try_lock_table(table_id, BIFANG_TABLE_WRITE))
+		return false;
+	/* A busy feed would hardly ever leave its lock free. */
+	if (bifang_feed_states(table_id, NULL) != NIL)
+		(void) bifang_lock_feeds(table_id, true);
+	if (!bifang_lock_rows(table_id, BIFANG_ROWS_CHANGE, false) ||
 		!bifang_lock_rows(table_id, BIFANG_ROWS_STATEMENT, false))
 		return false;
+	cutoff = bf_retention_cutoff(&r.is);
+	bifang_feeds_note_expiry(&t.options, table_id, cutoff);
 	bifang_change_expect_retention(relid);
 	PG_TRY();
 	{
-		job.rows = delete_before(&r, bf_retention_cutoff(&r.is));
+		job.rows = delete_before(&r, cutoff);
 	}
 	PG_FINALLY();
 	{

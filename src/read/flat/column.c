@@ -19,20 +19,11 @@ static const BfValueSource json_source = {.encoding.format = BF_VALUES_JSON, .is
 
 /* ---- making one ---- */
 
-static void
-note_doubt(BfValueSeen *seen, BfValueDoubt doubt, const char *column)
-{
-	(void) column;
-	((BfiFlatValues *) (void *) seen)->doubts_unit |=
-		doubt == BF_DOUBT_SECONDS || doubt == BF_DOUBT_FAR_TIME;
-}
-
 BfStatus
 bfi_flat_values_init(BfArena *a, const BfFlatOptions *options, BfiFlatValues *v, BfError *err)
 {
-	*v = (BfiFlatValues){.seen.doubt = note_doubt, .zones = {.arena = a, .dir = options->zone_dir}};
+	*v = (BfiFlatValues){.zones = {.arena = a, .dir = options->zone_dir}};
 	BF_TRY(bfi_source_init(a, &json_source, &v->source, err));
-	v->source.seen = &v->seen;
 	return bf_arena_child(a, "values of a batch", BFI_RECORD_BYTES_MAX, &v->source.of_batch, err);
 }
 
@@ -43,7 +34,7 @@ shortcut_of(const BfFlatColumn *c)
 
 	if (c->literal.content != BF_FLAT_AS_TYPED)
 		return c->literal.content == BF_FLAT_TEXT ? BFI_AS_TEXT : BFI_AS_OTHER;
-	if (bfi_wants_number(f))
+	if (bf_value_wants_number(f))
 		return BFI_AS_NUMBER;
 	if (f->type.kind >= BF_KIND_DATE && f->type.kind <= BF_KIND_TIMESTAMPTZ)
 		return BFI_AS_TIME;
@@ -63,7 +54,8 @@ BfStatus
 bfi_flat_column_init(BfArena *a, const BfFlatOptions *options, const BfFlatColumn *of_table,
 					 BfiFlatValues *v, BfiFlatColumn *c, BfError *err)
 {
-	const bool is_inferred_number = of_table->is_inferred && bfi_wants_number(&of_table->field);
+	const bool is_inferred_number =
+		of_table->is_inferred && bf_value_wants_number(&of_table->field);
 
 	*c = (BfiFlatColumn){
 		.put = {.field = &of_table->field,
@@ -398,7 +390,6 @@ put_checked(BfiFlatColumn *c, int32_t row, BfError *err)
 {
 	BfiFlatValues *v = values_of(c);
 
-	v->doubts_unit = false;
 	if (c->is_inferred_number && c->node != NULL && c->node->kind == BF_JSON_STRING)
 		BF_TRY(check_not_code(c, text_of(c), err));
 	if (put(c, row, err) != BF_OK)
@@ -423,12 +414,7 @@ put_checked(BfiFlatColumn *c, int32_t row, BfError *err)
 		bfi_cell_year(&(BfiCell){.ptr = c->node->text.ptr, .len = c->node->text.len}) != 0)
 		return refuse(c, text_of(c), "can be a year, or count days since 1970",
 					  "Declare the column as integer, or set its option \"unit\" to 'days'.", err);
-	if (!v->doubts_unit)
-		return BF_OK;
-	return blame_type(c,
-					  refuse(c, text_of(c), "is a number that is unlikely to count milliseconds",
-							 "Set the column option \"unit\" to 's', 'ms', 'us' or 'ns'.", err),
-					  err);
+	return BF_OK;
 }
 
 static BfStatus

@@ -491,8 +491,6 @@ typedef struct BfiFlatColumn
 /* Conversion state that all columns of a file share. */
 typedef struct BfiFlatValues
 {
-	BfValueSeen seen; /* the callbacks that `source` points to; must be first */
-	bool doubts_unit;
 	/*
 	 * The current error concerns an ambiguous value, so it ends the scan whatever bad_records says.
 	 */

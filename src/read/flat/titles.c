@@ -63,7 +63,7 @@ refuses(const Head *h, const BfFlatColumn *column, const BfiCell *c)
 
 	if (column == NULL || is_missing(h, c))
 		return false;
-	if (bfi_wants_number(&column->field) || column->literal.content == BF_FLAT_MONEY)
+	if (bf_value_wants_number(&column->field) || column->literal.content == BF_FLAT_MONEY)
 		return is_time || !is_value(c);
 	return column->field.type.kind >= BF_KIND_DATE &&
 		   column->field.type.kind <= BF_KIND_TIMESTAMPTZ &&

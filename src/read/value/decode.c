@@ -26,6 +26,9 @@ struct BfValueDecoder
 	BfArena *of_batch; /* lives as long as `in` */
 	BfiSource *value;  /* NULL: it is not decoded */
 	BfiSource *key;
+	int32_t n_hiding;
+	int32_t *hiding;   /* the fields that are read, and may hide a member */
+	bool only_samples; /* values are parsed only for them, so one of each batch is enough */
 	BfiEvents events;  /* of changes */
 	bool gave_old_key; /* the last row was one, so the same event's row follows */
 	int32_t n_columns;
@@ -46,9 +49,9 @@ struct BfValueDecoder
 /* ---- a row ---- */
 
 static BfView
-bytes_of(const BfValueDecoder *d, const BfValueSource *source)
+bytes_in(const BfValueDecoder *d, int32_t field)
 {
-	const BfVector *v = &d->in->cols[d->below[source->field]];
+	const BfVector *v = &d->in->cols[d->below[field]];
 	BfView bytes;
 
 	BF_ASSERT(v->form == BF_VEC_FLAT && v->storage == BF_STORE_VIEW);
@@ -56,6 +59,18 @@ bytes_of(const BfValueDecoder *d, const BfValueSource *source)
 		return (BfView){NULL, 0};
 	bytes = v->data.view[d->record];
 	return bytes.len > 0 ? bytes : (BfView){(const uint8_t *) "", 0};
+}
+
+static BfView
+bytes_of(const BfValueDecoder *d, const BfValueSource *source)
+{
+	return bytes_in(d, source->field);
+}
+
+static bool
+is_misfit(const BfValueDecoder *d)
+{
+	return d->value != NULL && d->value->is_misfit;
 }
 
 static BfVector *
@@ -157,7 +172,7 @@ bad_row(BfValueDecoder *d, int32_t row, const BfError *why, BfError *err)
 		*err = *why;
 		return bf_error_object(err, d->log->name(d->log));
 	}
-	if (d->spec->bad_records == BF_BAD_ERROR)
+	if (d->spec->bad_records == BF_BAD_ERROR || is_misfit(d))
 	{
 		bf_error(err, BF_ERR_VALUE, "bad record at offset %lld: %s%s%s",
 				 (long long) d->in->entry[d->record], why->column,
@@ -188,18 +203,58 @@ bad_row(BfValueDecoder *d, int32_t row, const BfError *why, BfError *err)
 	return BF_OK;
 }
 
+/* Protocol Buffers leave out the NULLs of a change event. */
+static BfStatus
+put_absent(BfValueDecoder *d, const BfiMemberColumn *c, int32_t row, BfError *err)
+{
+	BfiSource *s = c->source;
+	const char *text = c->member->if_absent;
+	BfiPlace p = {&s->fallback, NULL};
+
+	BF_TRY(bfi_survey_absent(&d->survey, c, err));
+	if (d->spec->envelope != BF_ENVELOPE_NONE && s->spec->encoding.format == BF_VALUES_PROTOBUF)
+		text = NULL;
+	else if (c->member->absence_hint != NULL)
+	{
+		bf_error(err, BF_ERR_CORRUPT, "the record has no member for this column");
+		return bfi_hinted(err, c->member->absence_hint);
+	}
+	s->fallback.types->len = 0;
+	if (text != NULL)
+		BF_TRY(bfi_json_parse(s->of_record,
+							  (BfView){(const uint8_t *) text, (uint32_t) strlen(text)},
+							  s->fallback.nodes, &p.node, err));
+	return bfi_column_put_at(c, p, row, err);
+}
+
 /* The member is searched for unless `found` has a node. */
+static BfStatus
+put_member(BfValueDecoder *d, const BfiMemberColumn *c, BfiPlace found, int32_t row, BfError *err)
+{
+	BfiSource *s = c->source;
+
+	if (s->top == NULL)
+		return bfi_column_put(c, row, err);
+	if (d->survey.has_former_names &&
+		bfi_survey_is_taken(&d->survey, (int32_t) (c->vector - d->vectors)))
+		return put_absent(d, c, row, err);
+	s->search.row_first = c->member->in_row;
+	if (found.node == NULL)
+		BF_TRY(bfi_path_find(s, &c->path, &found, err));
+	return found.node != NULL ? bfi_column_put_found(c, found, row, err)
+							  : put_absent(d, c, row, err);
+}
+
 static BfStatus
 put_column(BfValueDecoder *d, const BfiMemberColumn *c, BfiPlace found, int32_t row, BfError *err)
 {
-	const BfStatus status =
-		found.node != NULL ? bfi_column_put_found(c, found, row, err) : bfi_column_put(c, row, err);
+	const BfStatus status = put_member(d, c, found, row, err);
 	BfError why;
 
 	if (status == BF_OK && judge_member(d, c, row, err) == BF_OK)
 		return BF_OK;
 	if (bf_error_column(err, c->field->name) != BF_ERR_CORRUPT ||
-		d->spec->bad_members != BF_BAD_MEMBER_NULL)
+		d->spec->bad_members != BF_BAD_MEMBER_NULL || is_misfit(d))
 		return err->code;
 	why = *err;
 	bf_fill_begin(c->vector, row, false);
@@ -250,7 +305,7 @@ put_key(BfValueDecoder *d, int32_t row, BfEvent *change, BfError *err)
 		if (!c->member->in_primary_key)
 			bf_fill_begin(c->vector, row, false);
 		else if ((change->kind == BF_EVENT_OLD_KEY
-					  ? bfi_event_put_old(c, row, err)
+					  ? bfi_event_put_old(&d->events, c, row, change, err)
 					  : bfi_event_put_deleted(&d->events, c, row, change, err)) != BF_OK ||
 				 judge_member(d, c, row, err) != BF_OK)
 			return bf_error_column(err, c->field->name);
@@ -274,24 +329,42 @@ put_delete(BfValueDecoder *d, int32_t row, BfEvent *change, BfError *err)
 	return BF_OK;
 }
 
+/* Makes the row the old key, if the event changes its key. A header's key may be unreadable. */
+static BfStatus
+put_old_key(BfValueDecoder *d, int32_t row, BfEvent *change, BfError *err)
+{
+	const int32_t headers = d->spec->changes->headers_field;
+	bool moves = false;
+
+	if (change->kind == BF_EVENT_ROW)
+		BF_TRY(bfi_event_moves(&d->events, &moves, err));
+	if (!moves && headers > 0 && (change->kind == BF_EVENT_ROW || change->kind == BF_EVENT_DELETE))
+		BF_TRY(bfi_event_read_headers(&d->events, bytes_in(d, headers), change, err));
+	if (!moves && change->half != BF_EVENT_SECOND_HALF)
+		return BF_OK;
+	change->kind = BF_EVENT_OLD_KEY;
+	d->gave_old_key = put_key(d, row, change, err) == BF_OK;
+	if (d->gave_old_key)
+		return BF_OK;
+	change->kind = BF_EVENT_ROW;
+	change->half = BF_EVENT_WHOLE;
+	return moves || err->code != BF_ERR_CORRUPT ? err->code : BF_OK;
+}
+
 static BfStatus
 put_event(BfValueDecoder *d, int32_t row, BfEvent *change, uint8_t *lacking, BfError *err)
 {
 	bool has_moved = d->gave_old_key;
-	bool moves = false;
 
 	d->gave_old_key = false;
 	BF_TRY(bfi_event_read(&d->events, bytes_of(d, &d->spec->key), bytes_of(d, &d->spec->value),
 						  change, err));
-	if (change->kind == BF_EVENT_ROW && !has_moved)
-		BF_TRY(bfi_event_moves(&d->events, &moves, err));
-	if (moves)
-	{
-		change->kind = BF_EVENT_OLD_KEY;
-		BF_TRY(put_key(d, row, change, err));
-		d->gave_old_key = true;
+	if (d->spec->envelope != BF_ENVELOPE_NONE && d->events.has_row)
+		BF_TRY(bfi_survey_row(&d->survey, d->value, err));
+	if (!has_moved)
+		BF_TRY(put_old_key(d, row, change, err));
+	if (d->gave_old_key)
 		return BF_OK;
-	}
 	if (change->kind == BF_EVENT_ROW)
 		BF_TRY(put_changed_row(d, row, lacking, err));
 	else if (change->kind == BF_EVENT_DELETE)
@@ -307,14 +380,20 @@ put_event(BfValueDecoder *d, int32_t row, BfEvent *change, uint8_t *lacking, BfE
 static BfStatus
 put_change(BfValueDecoder *d, int32_t row, BfError *err)
 {
+	const BfView key = bytes_of(d, &d->spec->key);
 	size_t size = sizeof(BfEvent) + (size_t) d->spec->schema.n_fields;
 	BfEvent change = {.entry = d->in->entry[d->record], .order = {-1, -1, -1}};
 	uint8_t *bytes;
 
 	if (d->in->timestamp != NULL)
 		change.order.timestamp_ms = d->in->timestamp[d->record];
-	BF_NEW(d->of_batch, bytes, size, err);
+	BF_NEW(d->of_batch, bytes, size + key.len, err);
 	BF_TRY(put_event(d, row, &change, bytes + sizeof change, err));
+	if (!d->events.has_row && key.len > 0)
+	{
+		memcpy(bytes + size, key.ptr, key.len);
+		size += change.key_bytes = key.len;
+	}
 	memcpy(bytes, &change, sizeof change);
 	bf_fill_begin(change_vector(d), row, true);
 	change_vector(d)->data.view[row] = (BfView){bytes, (uint32_t) size};
@@ -335,6 +414,20 @@ batch_has_more(const BfValueDecoder *d)
 	return d->record + 1 < d->in->n_rows || d->gave_old_key || record_has_more(d);
 }
 
+/* The scan needs nothing of the value, so one that cannot be read has no members. */
+static BfStatus
+begin_sample(BfValueDecoder *d, BfError *err)
+{
+	bool has_row;
+	const BfStatus status =
+		d->record == 0 ? bfi_source_begin(d->value, bytes_of(d, &d->spec->value), &has_row, err)
+					   : BF_ERR_CORRUPT;
+
+	if (status != BF_OK)
+		d->value->top = NULL;
+	return status == BF_ERR_CANCEL || status == BF_ERR_HOST ? status : BF_OK;
+}
+
 /* Moves to the next row of the record, or to the next record, which may have no row. */
 static BfStatus
 advance(BfValueDecoder *d, bool *has_row, BfError *err)
@@ -349,8 +442,33 @@ advance(BfValueDecoder *d, bool *has_row, BfError *err)
 	if (d->key != NULL &&
 		bfi_source_begin(d->key, bytes_of(d, &d->spec->key), has_row, err) != BF_OK)
 		return bf_error_column(err, "key");
-	return d->value != NULL ? bfi_source_begin(d->value, bytes_of(d, &d->spec->value), has_row, err)
-							: BF_OK;
+	if (d->value == NULL)
+		return BF_OK;
+	return d->only_samples ? begin_sample(d, err)
+						   : bfi_source_begin(d->value, bytes_of(d, &d->spec->value), has_row, err);
+}
+
+/* Compares the names of the row's members with those of the columns. The unread members of a change
+ * event count only once it is known to be one. */
+static BfStatus
+survey_row(BfValueDecoder *d, BfError *err)
+{
+	if (d->spec->ignored_members != NULL)
+		bfi_survey_time(&d->survey, d->value,
+						d->in->timestamp != NULL ? d->in->timestamp[d->record] : -1);
+	if (d->survey.has_former_names)
+	{
+		bfi_survey_names(&d->survey, d->value);
+		for (BfiMemberColumn *c = d->columns; c < d->columns + d->n_columns; c++)
+			c->path = d->survey.paths[c->vector - d->vectors];
+	}
+	for (int32_t i = 0; i < d->n_hiding; i++)
+		BF_TRY(bfi_survey_hidden(&d->survey, d->value, d->hiding[i],
+								 d->spec->key.field >= 0 ? bytes_of(d, &d->spec->key) : (BfView){0},
+								 err));
+	return d->value->is_surveyed && d->spec->envelope == BF_ENVELOPE_NONE
+			   ? bfi_survey_row(&d->survey, d->value, err)
+			   : BF_OK;
 }
 
 static BfStatus
@@ -371,12 +489,12 @@ decode_row(BfValueDecoder *d, BfError *err)
 	bf_fill_begin(&d->vectors[d->spec->reason_field], row, false);
 	if (d->report.judge != NULL)
 		d->report.judge->entry = d->in->entry[d->record];
+	if (status == BF_OK && d->value != NULL)
+		status = survey_row(d, &why);
 	if (status == BF_OK)
 		status = d->spec->changes != NULL ? put_change(d, row, &why) : put_columns(d, row, &why);
 	if (status != BF_OK)
 		BF_TRY(bad_row(d, row, &why, err));
-	else if (d->value != NULL && d->value->is_surveyed)
-		BF_TRY(bfi_survey_row(&d->survey, d->value, err));
 	return report_if_bad(d, row, err);
 }
 
@@ -535,6 +653,7 @@ add_column(BfValueDecoder *d, int32_t field, BfError *err)
 	BF_TRY(use_source(d, m->of_key ? &spec->key : &spec->value, err));
 	*c = (BfiMemberColumn){.field = &spec->schema.fields[field],
 						   .member = m,
+						   .spec = spec,
 						   .source = m->of_key ? d->key : d->value,
 						   .vector = &d->vectors[field],
 						   .arena = d->arena,
@@ -555,6 +674,7 @@ add_column(BfValueDecoder *d, int32_t field, BfError *err)
 static BfStatus
 make_changes(BfValueDecoder *d, BfError *err)
 {
+	static const BfValueSource header = {.encoding.format = BF_VALUES_JSON, .is_key = true};
 	const BfSchema *schema = &d->spec->schema;
 
 	d->events = (BfiEvents){.spec = d->spec->changes,
@@ -563,7 +683,8 @@ make_changes(BfValueDecoder *d, BfError *err)
 							.n_columns = d->n_columns};
 	BF_TRY(bfi_source_init(d->arena, &d->spec->changes->key, &d->events.key, err));
 	d->events.key.seen = d->spec->seen;
-	d->events.key.of_batch = d->of_batch;
+	BF_TRY(bfi_source_init(d->arena, &header, &d->events.header, err));
+	d->events.key.of_batch = d->events.header.of_batch = d->of_batch;
 	return bf_vector_init_field(d->arena, change_vector(d), &schema->fields[schema->n_fields - 1],
 								BF_BATCH_ROWS, err);
 }
@@ -584,6 +705,13 @@ make_columns(BfValueDecoder *d, const bool *asked, BfError *err)
 		if (asked[f] || all)
 			BF_TRY(add_column(d, f, err));
 	if (asked[spec->reason_field] || all || spec->rows != BF_VALUE_ROWS_RECORD)
+		BF_TRY(use_source(d, &spec->value, err));
+	BF_NEW(d->arena, d->hiding, spec->schema.n_fields, err);
+	for (int32_t f = 0; f < spec->schema.n_fields; f++)
+		if (spec->members[f].may_hide && (asked[f] || all))
+			d->hiding[d->n_hiding++] = f;
+	d->only_samples = d->n_hiding > 0 && d->value == NULL;
+	if (d->only_samples)
 		BF_TRY(use_source(d, &spec->value, err));
 	if (spec->changes != NULL)
 		BF_TRY(make_changes(d, err));
@@ -610,7 +738,8 @@ project_log(BfValueDecoder *d, const bool *asked, BfProjection *below, BfError *
 	for (int32_t f = 0; f < spec->reason_field; f++)
 		if (asked[f] || (judges_rows(d) && d->report.judge->wants[f]) ||
 			(f == spec->value.field && (d->value != NULL || needs_bytes)) ||
-			(f == spec->key.field && (d->key != NULL || needs_bytes)))
+			(f == spec->key.field && (d->key != NULL || needs_bytes || d->n_hiding > 0)) ||
+			(f > 0 && spec->changes != NULL && f == spec->changes->headers_field))
 		{
 			d->below[f] = below->n_fields;
 			fields[below->n_fields++] = f;
@@ -623,10 +752,12 @@ make_names(const BfValueDecoder *d, BfiSource *s, BfError *err)
 {
 	BfValueNames *names;
 
-	if (s == NULL || (d->spec->changes != NULL && d->spec->changes->envelope != BF_ENVELOPE_NONE))
+	if (s == NULL || d->spec->envelope != BF_ENVELOPE_NONE || d->survey.has_former_names)
 		return BF_OK;
 	BF_NEW(d->arena, names, 1, err);
-	BF_NEW(d->arena, names->names, d->n_columns + 2, err);
+	BF_NEW(d->arena, names->names, d->n_columns + d->n_hiding + 2, err);
+	for (int32_t i = 0; i < d->n_hiding; i++)
+		names->names[names->n++] = d->spec->schema.fields[d->hiding[i]].name;
 	if (d->spec->changes != NULL)
 	{
 		names->names[names->n++] = BFI_DELETED_MEMBER;
@@ -664,7 +795,8 @@ bf_value_decoder_new(BfArena *a, const BfValueSpec *spec, const BfProjection *wa
 	for (int32_t i = 0; i < wanted->n_fields; i++)
 	{
 		asked[wanted->fields[i]] = true;
-		d->needed |= wanted->fields[i] >= spec->reason_field;
+		d->needed |=
+			wanted->fields[i] >= spec->reason_field || spec->members[wanted->fields[i]].may_hide;
 	}
 	if (!d->needed)
 		return BF_OK;
@@ -678,8 +810,8 @@ bf_value_decoder_new(BfArena *a, const BfValueSpec *spec, const BfProjection *wa
 	{
 		d->value->is_surveyed = true;
 		d->value->surveyed_id = BFI_ANY_ID;
-		BF_TRY(bfi_survey_init(a, spec, &d->report.survey, &d->survey, err));
 	}
+	BF_TRY(bfi_survey_init(a, spec, &d->report.survey, &d->survey, err));
 	BF_TRY(make_names(d, d->key, err));
 	return make_names(d, d->value, err);
 }

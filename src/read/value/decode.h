@@ -11,9 +11,15 @@
  *
  * With BF_BAD_ERROR only members that are asked for are looked at. Else all are, so that which
  * records are bad does not depend on the query. A NULL value is not bad; its members are NULL.
+ *
+ * A record is also bad if its meaning is doubtful (doubts.c, survey.c). A record which shows that a
+ * feed's source has other columns than its table ends the scan whatever the options say, because
+ * all later records would be bad too.
  */
 #ifndef BF_READ_VALUE_DECODE_H
 #define BF_READ_VALUE_DECODE_H
+
+#include <stdatomic.h>
 
 #include "read/reader.h"
 #include "read/value/clock.h"
@@ -28,23 +34,14 @@
 #define BF_VALUE_INTERVAL "interval"
 /* The `doc` of a time or timestamp is one digit, if it is rounded to so many decimals. */
 
-/* Why a column's values may not be the ones that its user means. */
-typedef enum BfValueDoubt
-{
-	BF_DOUBT_SECONDS,  /* a number was read as milliseconds, but looks like seconds */
-	BF_DOUBT_FAR_TIME, /* a number without a unit became a time that is centuries away */
-	BF_DOUBT_HIDDEN,   /* an envelope has the name, and so has the row in it */
-	BF_DOUBT_ENCODED,  /* a logical type of Kafka Connect was read as text, without decoding it */
-	BF_DOUBT_DELETED,  /* a deleted row was kept, because a column shows that it is deleted */
-	BF_DOUBTS
-} BfValueDoubt;
+extern bool bf_value_wants_number(const BfField *f);
+extern bool bf_value_takes_unit(const BfField *f);
 
-/* Remembers what the decoders of one scan meet. They call it on any thread. */
+/* The schema ids, of values and of keys, for which the decoders of one scan have taken the only
+ * Avro schema of the options on trust; -1 = none yet. A second id is an error. */
 typedef struct BfValueSeen
 {
-	/* The only Avro schema of the options is used for this id, on trust. */
-	void (*assumed_id)(struct BfValueSeen *seen, bool of_key, int64_t id);
-	void (*doubt)(struct BfValueSeen *seen, BfValueDoubt doubt, const char *column);
+	_Atomic int64_t ids[2];
 } BfValueSeen;
 
 /* How the values, or the keys, are encoded. */
@@ -61,6 +58,7 @@ typedef struct BfValueSource
 	 * aliases and defaults. */
 	bool is_literal;
 	bool mends_text; /* bytes and escapes that are no text become U+FFFD, and make no bad record */
+	bool nulls_text; /* they make their member NULL instead */
 } BfValueSource;
 
 typedef struct BfValueMember
@@ -81,6 +79,11 @@ typedef struct BfValueMember
 	const BfClock *clock;	 /* of the table's time zone; NULL: UTC */
 	bool converts_offsets;	 /* a text's zone counts also for a timestamp without one */
 	bool nulls_out_of_range; /* a number that its column cannot hold is NULL */
+	/* The column has the log's field, or the whole key or value, only because of its name. */
+	bool may_hide;
+	char *const *former_names; /* of a renamed column, the newest first and then NULL; or NULL */
+	const char *if_absent;	   /* JSON that stands for a member which a record lacks; NULL = null */
+	const char *absence_hint;  /* static; if it is set, a record that lacks the member is bad */
 } BfValueMember;
 
 /* Records as changes (event.h). All members are decoded then, and a bad record is never a row. */
@@ -88,8 +91,9 @@ typedef struct BfValueChanges
 {
 	BfEnvelope envelope;
 	int32_t n_key_columns;
-	BfValueSource key; /* from which deletes take the primary key */
-	bool guesses_key;  /* that is JSON only for lack of an option */
+	BfValueSource key;	   /* from which deletes take the primary key */
+	bool guesses_key;	   /* that is JSON only for lack of an option */
+	int32_t headers_field; /* of the log; 0: it has none */
 } BfValueChanges;
 
 /* The schema has the log's own fields, then why a record is bad, then the members. */
@@ -107,6 +111,10 @@ typedef struct BfValueSpec
 	const char *zone_dir;	/* has the IANA time zones; NULL = none */
 	/* NULL: records are rows. Else the schema's last field is binary, and has a BfEvent. */
 	const BfValueChanges *changes;
+	BfEnvelope envelope;
+	bool is_feed;				  /* the rows are stored, so the columns must fit their source's */
+	bool has_fixed_scales;		  /* a feed believes BfValueMember.scale */
+	char *const *ignored_members; /* that no column is meant to read, and then NULL; or NULL */
 } BfValueSpec;
 
 /* Valid during the call that is given it. A NULL key or value has no `ptr`. */

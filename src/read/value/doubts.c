@@ -1,134 +1,198 @@
 /*
- * read/value/doubts.c: see doubts.h.
+ * read/value/doubts.c: values that fit their column, but may not be what their producer means; see
+ * internal.h.
+ *
+ * A number says neither its unit nor its scale. A feed's column is also meant to hold all that its
+ * source's column holds, so a value that would be rounded shows that the source was altered.
  */
-#include "read/value/doubts.h"
+#include <math.h>
 
-#include "base/minmax.h"
+#include "base/ascii.h"
+#include "base/civil.h"
+#include "read/value/internal.h"
 
-static void
-note_assumed_id(BfValueSeen *seen, bool of_key, int64_t id)
+/* As seconds, these are the years 1973 to 2286. */
+#define LIKE_SECONDS_DIGITS_MIN 9
+#define LIKE_SECONDS_DIGITS_MAX 10
+/* The years 1653 and 2286, and the years 1 and 9999, which stand for "always" and "never". */
+#define NEAR_DAYS 115740
+#define YEAR_2_DAY (-718797)
+#define YEAR_9999_DAY 2932532
+#define YEAR_10000_DAY 2932897
+#define MICROS_PER_DAY (BF_SECONDS_PER_DAY * INT64_C(1000000))
+#define UNIT_HINT "Set the column option \"unit\" to 's', 'ms', 'us' or 'ns'."
+
+static BfStatus
+doubt(const BfiMemberColumn *c, const BfiScalar *s, const char *what, const char *hint,
+	  BfError *err)
 {
-	for (int i = 0; i < 2; i++)
-	{
-		_Atomic int64_t *kept = &((BfValueDoubts *) seen)->ids[of_key][i];
-		int64_t other = atomic_load(kept);
+	char value[BFI_QUOTE_BYTES] = "";
 
-		if ((other < 0 && atomic_compare_exchange_strong(kept, &other, id)) || other == id)
-			return;
-	}
+	if (c->quotes)
+		bfi_quote(s->shown, value);
+	bf_error(err, BF_ERR_CORRUPT, "the value%s %s", value, what);
+	return bfi_hinted(err, hint);
 }
 
-static void
-note_doubt(BfValueSeen *seen, BfValueDoubt doubt, const char *column)
+/* MongoDB's documents have no columns, and their numbers have one unit. */
+static bool
+is_of_source_column(const BfiMemberColumn *c, BfiPlace p)
 {
-	if (atomic_load(&((BfValueDoubts *) seen)->doubted[doubt]) == NULL)
-		atomic_store(&((BfValueDoubts *) seen)->doubted[doubt], column);
+	return c->spec != NULL && c->spec->envelope != BF_ENVELOPE_NONE && p.node != NULL &&
+		   p.document == &c->source->document;
 }
 
-void
-bf_value_doubts_init(BfValueDoubts *d)
+/* ---- units and scales ---- */
+
+static BfStatus
+check_unit(const BfiMemberColumn *c, BfiPlace p, const BfiScalar *s, const BfVector *v, int32_t row,
+		   BfError *err)
 {
-	*d = (BfValueDoubts){{note_assumed_id, note_doubt}, {{-1, -1}, {-1, -1}}, {NULL}};
+	const BfKind kind = v->type.kind;
+	const int64_t day = kind == BF_KIND_DATE ? v->data.i32[row] : v->data.i64[row] / MICROS_PER_DAY;
+	int64_t ignored;
+	const size_t digits = bf_ascii_number(s->text.ptr, s->text.len, INT64_MAX, &ignored);
+
+	if (s->unit != BF_UNIT_NONE)
+		return day > YEAR_10000_DAY && is_of_source_column(c, p) && bfi_type_of(p) == NULL
+				   ? doubt(c, s, "is a time after the year 9999 in the column's unit", UNIT_HINT,
+						   err)
+				   : BF_OK;
+	if (kind != BF_KIND_DATE && c->member->in_row && is_of_source_column(c, p) &&
+		bfi_member_of_row(c->source, p))
+		return doubt(c, s, "is a number whose unit the change event does not tell",
+					 "Set the column option \"unit\" to 'ms' or 'us', or let the connector send "
+					 "schemas.",
+					 err);
+	if ((kind != BF_KIND_DATE && kind != BF_KIND_TIME && digits >= LIKE_SECONDS_DIGITS_MIN &&
+		 digits <= LIKE_SECONDS_DIGITS_MAX) ||
+		(day > NEAR_DAYS && day < YEAR_9999_DAY) || (day < -NEAR_DAYS && day >= YEAR_2_DAY))
+		return doubt(c, s,
+					 kind == BF_KIND_DATE ? "is a number that is unlikely to count days"
+										  : "is a number that is unlikely to count milliseconds",
+					 UNIT_HINT, err);
+	return BF_OK;
 }
 
-void
-bf_value_doubts_continue(BfValueDoubts *d, int64_t last[2])
+BfStatus
+bfi_doubt_scale(const BfiMemberColumn *c, BfError *err)
 {
-	for (int of_key = 0; of_key < 2; of_key++)
-	{
-		int64_t first = atomic_load(&d->ids[of_key][0]);
-		int64_t second = atomic_load(&d->ids[of_key][1]);
-
-		if (first >= 0 && last[of_key] >= 0)
-			note_assumed_id(&d->calls, of_key, last[of_key]);
-		if (first >= 0)
-			last[of_key] = second >= 0 ? second : first;
-	}
+	if (c->spec == NULL || !c->spec->is_feed || c->spec->has_fixed_scales)
+		return BF_OK;
+	bf_error(err, BF_ERR_CORRUPT, "the record does not tell the scale of its decimal");
+	return bfi_misfit(c->source,
+					  "Set the connector's decimal.handling.mode to string. Or set option "
+					  "\"fixed_scales\" if the source's scales never change.",
+					  err);
 }
 
-void
-bf_value_tell_doubt(BfValueDoubt doubt, const char *column, BfNotices *out)
+/* ---- precision ---- */
+
+/* The power of ten of a number's last digit that is not zero. false: there is no such digit. */
+static bool
+last_digit(BfView text, int64_t *power)
 {
-	switch (doubt)
+	char number[BFI_SCALAR_BYTES];
+	size_t end, point;
+
+	if (!bfi_number_text(text, number) || !bf_ascii_digit(number[*number == '-']))
+		return false;
+	end = strcspn(number, "eE");
+	point = strcspn(number, ".eE");
+	*power = 0;
+	if (number[end] != '\0')
 	{
-		case BF_DOUBT_SECONDS:
-			bf_notice(out,
-					  "column \"%s\" has numbers that look like seconds, but were read as "
-					  "milliseconds",
-					  column);
-			bf_notice_detail(out, "They became times early in 1970.");
-			bf_notice_hint(out,
-						   "Set the column option \"unit\" to 's', or to 'ms' if that is meant.");
-			break;
-		case BF_DOUBT_FAR_TIME:
-			bf_notice(out, "column \"%s\" has numbers that became times before 1653 or after 2286",
-					  column);
-			bf_notice_detail(
-				out, "Without a unit, they were read as milliseconds since 1970, or as days "
-					 "for a date.");
-			bf_notice_hint(
-				out, "Set the column option \"unit\" to 's', 'ms', 'us' or 'ns'. Read digits like "
-					 "20240229130000 as bigint.");
-			break;
-		case BF_DOUBT_HIDDEN:
-			bf_notice(out,
-					  "column \"%s\" reads the envelope, but the row in it has a "
-					  "member of that name too",
-					  column);
-			bf_notice_hint(out,
-						   "Set the column option \"member\" to 'after.%s' for the row "
-						   "of a change event, to "
-						   "'payload.%s' for another row, or to '/%s' for the envelope.",
-						   column, column, column);
-			break;
-		case BF_DOUBT_ENCODED:
-			bf_notice(out,
-					  "column \"%s\" has dates, times or decimals as Kafka Connect encodes them",
-					  column);
-			bf_notice_hint(out,
-						   "Declare it as date, time, timestamp or numeric to decode them, or set "
-						   "its option "
-						   "\"member\" to '/%s' to keep them encoded.",
-						   column);
-			break;
-		case BF_DOUBT_DELETED:
-			bf_notice(out, "rows that the source has deleted are kept, with 'd' in column \"%s\"",
-					  column);
-			bf_notice_hint(
-				out, "Set option \"envelope\" to 'debezium' to delete them, or add the column "
-					 "\"__deleted\" to keep them.");
-			break;
-		case BF_DOUBTS: break;
+		const char *exponent = number + end + 1 + (number[end + 1] == '+');
+
+		(void) bf_ascii_integer(exponent, strlen(exponent), power);
 	}
+	while (end > 0 && (number[end - 1] < '1' || number[end - 1] > '9'))
+		end--;
+	*power += (int64_t) point - (int64_t) end + (end > point);
+	return end > 0;
 }
 
-void
-bf_value_tell_of_ids(BfValueDoubts *seen, bool of_key, const char *object, const char *failure,
-					 BfNotices *out)
+static bool
+rounds_decimal(const BfiScalar *s, const BfField *f)
 {
-	const char *word = of_key ? "key" : "value";
-	long long first = atomic_load(&seen->ids[of_key][0]);
-	long long second = atomic_load(&seen->ids[of_key][1]);
+	const char *comma = f->doc != NULL ? strchr(f->doc, ',') : NULL;
+	int64_t scale = f->type.scale;
+	int64_t power;
 
-	if (failure != NULL)
-	{
-		bf_notice(out, "could not check option \"%s_schema\" against the schema registry", word);
-		bf_notice_detail(out, "\"%s\": %s.", object, failure);
-		bf_notice_hint(
-			out, "Give the schema with its id, as {\"%lld\": ...}, to do without the registry.",
-			first);
-	}
-	if (second >= 0)
-	{
-		bf_notice(out,
-				  "records have the schema ids %lld and %lld, but option \"%s_schema\" has "
-				  "one schema",
-				  BF_MIN(first, second), BF_MAX(first, second), word);
-		bf_notice_detail(out,
-						 "Records that were written with another schema may have wrong values.");
-		bf_notice_hint(out,
-					   "Give one schema for each id, as {\"%lld\": ..., \"%lld\": ...}, or "
-					   "confirm one for all as {\"*\": ...}.",
-					   BF_MIN(first, second), BF_MAX(first, second));
-	}
+	if (comma != NULL)
+		(void) bf_ascii_integer(comma + 1, strlen(comma + 1), &scale);
+	return (comma != NULL || f->type.kind == BF_KIND_DECIMAL) && last_digit(s->text, &power) &&
+		   power < -scale;
+}
+
+/* Producers print a float with more or fewer digits, so it only has to agree with the last one. */
+static bool
+rounds_float(const BfiScalar *s, float stored)
+{
+	double exact;
+	BfVector wide = {
+		.type = BF_TYPE(FLOAT64), .storage = BF_STORE_F64, .capacity = 1, .data.f64 = &exact};
+	int64_t power;
+
+	return last_digit(s->text, &power) &&
+		   bfi_value_scalar(s->text, s->quoted, (BfiTimeRules){0}, NULL, &wide, 0) &&
+		   fabs(exact - (double) stored) >= pow(10, (double) power);
+}
+
+static bool
+rounds_time(const BfiMemberColumn *c, const BfiScalar *s, const BfField *f)
+{
+	const bool is_date = f->type.kind == BF_KIND_DATE;
+	const BfiTimeRules rules = {.unit = s->unit, .zones = c->zones, .decimals = 6};
+	int64_t micros;
+	BfVector wide = {.type = is_date ? BF_TYPE(TIMESTAMP) : f->type,
+					 .storage = BF_STORE_I64,
+					 .capacity = 1,
+					 .data.i64 = &micros};
+	int64_t step = is_date ? MICROS_PER_DAY : 1;
+
+	if (is_date ? !s->quoted && s->unit <= BF_UNIT_DAYS : f->doc == NULL)
+		return false;
+	for (int decimals = is_date ? 6 : *f->doc - '0'; decimals < 6; decimals++)
+		step *= 10;
+	return bfi_value_scalar(s->text, s->quoted, rules, NULL, &wide, 0) && micros % step != 0;
+}
+
+static bool
+is_declared_decimal(BfiPlace p)
+{
+	const BfAvroSchema *avro = p.node != NULL && p.document->is_avro ? bfi_type_of(p) : NULL;
+	int32_t scale;
+
+	return (avro != NULL && avro->logical_type != NULL &&
+			strcmp(avro->logical_type, "decimal") == 0) ||
+		   (p.node != NULL && bfi_logical_decimal(p, &scale) != NULL);
+}
+
+static bool
+is_rounded(const BfiMemberColumn *c, BfiPlace p, const BfiScalar *s, const BfField *f,
+		   const BfVector *v, int32_t row)
+{
+	if (c->spec == NULL || !c->spec->is_feed)
+		return false;
+	if (!is_of_source_column(c, p))
+		return bf_value_wants_number(f) && is_declared_decimal(p) && rounds_decimal(s, f);
+	if (f->type.kind == BF_KIND_FLOAT32)
+		return rounds_float(s, v->data.f32[row]);
+	return bf_value_wants_number(f) ? rounds_decimal(s, f)
+									: bfi_wants_time(f) && rounds_time(c, s, f);
+}
+
+BfStatus
+bfi_doubt_scalar(const BfiMemberColumn *c, BfiPlace p, const BfiScalar *s, const BfField *f,
+				 const BfVector *v, int32_t row, BfError *err)
+{
+	if (!bf_valid(v->validity, row))
+		return BF_OK;
+	if (!s->quoted && bfi_wants_time(f))
+		BF_TRY(check_unit(c, p, s, v, row, err));
+	if (!is_rounded(c, p, s, f, v, row))
+		return BF_OK;
+	(void) doubt(c, s, "is more precise than the column's type", NULL, err);
+	return bfi_misfit(c->source, "Give the column its source's type with ALTER TABLE.", err);
 }

@@ -51,6 +51,21 @@ event_time(const BfJsonNode *event)
 	return ns >= 0 || ms < 0 ? ns : ms * 1000000;
 }
 
+/* The first and the last table of a snapshot have marks without "_in_data_collection". */
+static BfEventSnapshot
+snapshot_of(const BfJsonNode *source)
+{
+	const BfJsonNode *mark = bfi_json_member(source, "snapshot");
+
+	if (bfi_json_is_string(mark, "first") || bfi_json_is_string(mark, "first_in_data_collection"))
+		return BF_SNAPSHOT_FIRST;
+	if (bfi_json_is_string(mark, "last") || bfi_json_is_string(mark, "last_in_data_collection"))
+		return BF_SNAPSHOT_LAST;
+	return bfi_json_is_string(mark, "true") || (mark != NULL && mark->kind == BF_JSON_TRUE)
+			   ? BF_SNAPSHOT_MIDDLE
+			   : BF_SNAPSHOT_NONE;
+}
+
 static BfStatus
 read_envelope(BfiEvents *e, BfEvent *change, BfError *err)
 {
@@ -69,6 +84,8 @@ read_envelope(BfiEvents *e, BfEvent *change, BfError *err)
 	change->order.lsn =
 		number_of(bfi_json_member(bfi_json_member(event, "source"), "lsn"), INT64_MAX);
 	change->order.event_ns = event_time(event);
+	if (bfi_json_is_string(op, "r"))
+		change->snapshot = snapshot_of(bfi_json_member(event, "source"));
 	if (bfi_json_is_string(op, "c") || bfi_json_is_string(op, "r") || bfi_json_is_string(op, "u"))
 		BF_DATA(err, s->changed != NULL && s->changed == bfi_json_member(event, "after"), -1,
 				"the change event has no row in \"after\"");
@@ -120,29 +137,27 @@ column_reading(const BfiEvents *e, const char *member)
 	return NULL;
 }
 
-/* Without an envelope, a table that stores the marker keeps its deleted rows. */
-static bool
-keeps_deleted_row(const BfiEvents *e)
-{
-	const BfiMemberColumn *op = column_reading(e, BFI_OP_MEMBER);
-
-	if (column_reading(e, BFI_DELETED_MEMBER) != NULL)
-		return true;
-	if (op != NULL && e->value->seen != NULL)
-		e->value->seen->doubt(e->value->seen, BF_DOUBT_DELETED, op->field->name);
-	return op != NULL;
-}
-
 static BfStatus
 read_row(const BfiEvents *e, const BfJsonNode *row, BfEvent *change, BfError *err)
 {
+	const bool is_plain = e->spec->envelope == BF_ENVELOPE_NONE;
+
 	if (e->value->changed != NULL && bfi_json_is_string(bfi_json_member(row, "op"), "d"))
 	{
 		bf_error(err, BF_ERR_CORRUPT, "the value is a change event that deletes a row");
 		return bfi_hinted(err, "Set option \"envelope\" to 'debezium'.");
 	}
-	if (is_marked_deleted(row) && (e->spec->envelope != BF_ENVELOPE_NONE || !keeps_deleted_row(e)))
-		change->kind = BF_EVENT_DELETE;
+	/* Without an envelope, a table that stores the marker keeps its deleted rows. */
+	if (!is_marked_deleted(row) || (is_plain && column_reading(e, BFI_DELETED_MEMBER) != NULL))
+		return BF_OK;
+	if (is_plain && column_reading(e, BFI_OP_MEMBER) != NULL)
+	{
+		bf_error(err, BF_ERR_CORRUPT,
+				 "the record deletes a row, but a column would store its mark");
+		return bfi_hinted(err, "Set option \"envelope\" to 'debezium' to delete such rows, or add "
+							   "the column \"__deleted\" to keep them.");
+	}
+	change->kind = BF_EVENT_DELETE;
 	return BF_OK;
 }
 

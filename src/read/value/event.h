@@ -9,6 +9,9 @@
  * A delete has only the columns of the primary key. They come from the deleted row, or else from
  * the record's key: from its members of the same names, or from all of it for a key of one column.
  *
+ * Debezium sends an update of the primary key in two halves: a delete with the header
+ * __debezium.newkey, and a create with the header __debezium.oldkey.
+ *
  * https://debezium.io/documentation/reference/stable/transformations/event-flattening.html
  * https://debezium.io/documentation/reference/stable/connectors/postgresql.html#postgresql-events
  */
@@ -44,6 +47,22 @@ typedef enum BfEventKey
 	BF_EVENT_KEY_USED	/* the delete has no row, so the record's key stands for the primary key */
 } BfEventKey;
 
+typedef enum BfEventHalf
+{
+	BF_EVENT_WHOLE,
+	BF_EVENT_FIRST_HALF, /* the delete of a key change */
+	BF_EVENT_SECOND_HALF /* its create, which comes as BF_EVENT_OLD_KEY and BF_EVENT_ROW */
+} BfEventHalf;
+
+/* The place of an event in a snapshot of its whole table. An incremental snapshot is none. */
+typedef enum BfEventSnapshot
+{
+	BF_SNAPSHOT_NONE,
+	BF_SNAPSHOT_FIRST,
+	BF_SNAPSHOT_MIDDLE,
+	BF_SNAPSHOT_LAST /* also of a table with one row */
+} BfEventSnapshot;
+
 /*
  * The times and positions that order change events of different partitions. Each member is negative
  * if it is unknown.
@@ -58,7 +77,7 @@ typedef struct BfEventOrder
 /*
  * Describes one change event. It is the value of a decoder's change field, where it need not be
  * aligned. One byte for each field of the schema follows it: 1 if the record has
- * BF_EVENT_PLACEHOLDER instead of a value.
+ * BF_EVENT_PLACEHOLDER instead of a value. The record's key comes last, if it has no row.
  */
 typedef struct BfEvent
 {
@@ -66,7 +85,10 @@ typedef struct BfEvent
 	BfEventOrder order;
 	BfEventKind kind;
 	BfEventKey key;
-	uint32_t key_hash; /* hash of the bytes of the record's key; the same in every release */
+	uint32_t key_hash;	/* hash of the bytes of the record's key; the same in every release */
+	uint32_t key_bytes; /* of the key at the end */
+	BfEventHalf half;
+	BfEventSnapshot snapshot;
 } BfEvent;
 
 /*
@@ -78,6 +100,15 @@ typedef struct BfEvent
 
 /* Is `a` known to have happened before `b`? */
 extern bool bf_event_precedes(const BfEventOrder *a, const BfEventOrder *b);
+
+/* What a partition's latest record was. The letters are stored. */
+typedef enum BfEventLast
+{
+	BF_LAST_UNKNOWN = 0,
+	BF_LAST_CHANGE = 'c',
+	BF_LAST_DELETE = 'd',  /* with a row, so that a tombstone behind it says nothing new */
+	BF_LAST_SNAPSHOT = 'r' /* a row of a snapshot that goes on */
+} BfEventLast;
 
 #define BF_EVENT_DOUBTED_KEYS 8
 #define BF_EVENT_EXCESS_MAX 100
@@ -93,6 +124,7 @@ typedef struct BfEventTrust
 	int32_t excess; /* number of records with a mismatched key, less the matching records since */
 	int32_t n_keys;
 	uint32_t keys[BF_EVENT_DOUBTED_KEYS]; /* hashes of the latest mismatched keys, oldest first */
+	BfEventLast last;
 } BfEventTrust;
 
 /* Records whether a change's record key matched the primary key. */

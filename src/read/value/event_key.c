@@ -6,6 +6,7 @@
  * of extended JSON.
  */
 #include "base/ascii.h"
+#include "base/text.h"
 #include "read/value/internal.h"
 #include "vec/fill.h"
 
@@ -78,13 +79,27 @@ put_document_id(const BfiMemberColumn *c, const BfJsonNode *id, int32_t row, BfE
 	return bfi_column_put_at(c, place, row, err);
 }
 
-/* From the key that was begun, into that row of `to`. */
-static BfStatus
-put_from_key(BfiEvents *e, const BfiMemberColumn *c, BfVector *to, int32_t row, BfError *err)
+static char *
+name_in_key(const BfiMemberColumn *c, const BfJsonNode *key)
 {
-	const BfJsonNode *content = bfi_source_content(&e->key);
+	char *const *former = c->member->former_names;
+
+	if (former == NULL || bfi_json_member(key, c->key_name) != NULL)
+		return c->key_name;
+	while (former[1] != NULL && bfi_json_member(key, *former) == NULL)
+		former++;
+	return *former;
+}
+
+/* From a key that was begun, into that row of `to`. */
+static BfStatus
+put_from_key(const BfiEvents *e, BfiSource *key, const BfiMemberColumn *c, BfVector *to,
+			 int32_t row, BfError *err)
+{
+	const BfJsonNode *content = bfi_source_content(key);
+	char *name = name_in_key(c, content);
 	bool has_members = content != NULL && content->kind == BF_JSON_OBJECT;
-	const BfJsonNode *named = bfi_json_member(content, c->key_name);
+	const BfJsonNode *named = bfi_json_member(content, name);
 	const BfJsonNode *id = reads_document_id(c) ? bfi_json_member(content, "id") : NULL;
 	BfValueMember of_key = *c->member;
 	BfiMemberColumn from_key = *c;
@@ -93,9 +108,9 @@ put_from_key(BfiEvents *e, const BfiMemberColumn *c, BfVector *to, int32_t row, 
 			"the record's key has no members for the columns of the primary key");
 	of_key.of_key = true;
 	from_key.member = &of_key;
-	from_key.source = &e->key;
+	from_key.source = key;
 	from_key.vector = to;
-	from_key.path = (BfiPath){.n_steps = has_members, .steps = c->key_name};
+	from_key.path = (BfiPath){.n_steps = has_members, .steps = name};
 	return id != NULL && (named == NULL || named == id) ? put_document_id(&from_key, id, row, err)
 														: bfi_column_put(&from_key, row, err);
 }
@@ -110,7 +125,8 @@ bfi_event_put_deleted(BfiEvents *e, const BfiMemberColumn *c, int32_t row, BfEve
 	if (!c->member->of_key && !bf_valid(c->vector->validity, row))
 	{
 		change->key = BF_EVENT_KEY_USED;
-		if (begin_key(e, c, err) != BF_OK || put_from_key(e, c, c->vector, row, err) != BF_OK)
+		if (begin_key(e, c, err) != BF_OK ||
+			put_from_key(e, &e->key, c, c->vector, row, err) != BF_OK)
 			return err->code == BF_ERR_CORRUPT && e->spec->guesses_key && e->key_bytes.ptr != NULL
 					   ? bfi_hinted(err, "Set option \"key\" to the format of the records' keys: "
 										 "'integer', 'avro' or 'protobuf'. Option \"bad_records\" "
@@ -172,7 +188,7 @@ bfi_event_compare_key(BfiEvents *e, int32_t row, BfEventKey *out, BfError *err)
 			break;
 		}
 		if ((found == BF_EVENT_KEY_UNKNOWN && begin_key(e, c, err) != BF_OK) ||
-			put_from_key(e, c, c->in_key, 0, err) != BF_OK)
+			put_from_key(e, &e->key, c, c->in_key, 0, err) != BF_OK)
 			return err->code == BF_ERR_CORRUPT ? BF_OK : err->code;
 		if (!get_unpadded(c->in_key, 0, &in_key) || !get_unpadded(c->vector, row, &in_row))
 			return BF_OK;
@@ -286,12 +302,74 @@ bfi_event_moves(const BfiEvents *e, bool *moves, BfError *err)
 	return BF_OK;
 }
 
+/* Debezium gives every record headers, so they are parsed only if they have the word. */
+static bool
+mentions(BfView text, const char *word)
+{
+	const size_t n = strlen(word);
+
+	for (size_t i = 0; i + n <= text.len; i++)
+		if (text.ptr[i] == (uint8_t) *word && memcmp(text.ptr + i, word, n) == 0)
+			return true;
+	return false;
+}
+
+/* *out has no `ptr` if there is no such header. */
+static BfStatus
+find_header(BfiSource *s, BfView headers, const char *name, BfView *out, BfError *err)
+{
+	const BfJsonNode *all;
+	uint8_t *room;
+	BfView text;
+
+	*out = (BfView){NULL, 0};
+	BF_TRY(bfi_json_parse(s->of_batch, headers, s->inner.nodes, &all, err));
+	for (const BfJsonNode *h = all + 1; h < all + all->n_nodes; h += h->n_nodes)
+	{
+		const BfJsonNode *value = bfi_json_member(h, "value");
+
+		if (!bfi_json_is_string(bfi_json_member(h, "key"), name) || value == NULL ||
+			value->kind != BF_JSON_STRING)
+			continue;
+		BF_TRY(bfi_json_string(s->of_batch, value, &text, err));
+		BF_NEW_RAW(s->of_batch, room, text.len + 1, err);
+		BF_DATA(err, bf_base64_decode(text, room, out), -1, "a header is not in base64");
+	}
+	return BF_OK;
+}
+
+/* A header that is no JSON tells nothing. */
 BfStatus
-bfi_event_put_old(const BfiMemberColumn *c, int32_t row, BfError *err)
+bfi_event_read_headers(BfiEvents *e, BfView headers, BfEvent *change, BfError *err)
+{
+	const bool is_delete = change->kind == BF_EVENT_DELETE;
+	const char *name = is_delete ? "__debezium.newkey" : "__debezium.oldkey";
+	BfView key;
+	bool has_row;
+
+	if (!e->has_row || e->spec->n_key_columns == 0 || !mentions(headers, name + 2))
+		return BF_OK;
+	if (find_header(&e->header, headers, name, &key, err) != BF_OK ||
+		bfi_source_begin(&e->header, key, &has_row, err) != BF_OK)
+		return err->code == BF_ERR_CORRUPT ? BF_OK : err->code;
+	if (e->header.top != NULL)
+		change->half = is_delete ? BF_EVENT_FIRST_HALF : BF_EVENT_SECOND_HALF;
+	return BF_OK;
+}
+
+BfStatus
+bfi_event_put_old(BfiEvents *e, const BfiMemberColumn *c, int32_t row, const BfEvent *change,
+				  BfError *err)
 {
 	BfiPlace old;
 	BfiPlace new;
 
+	if (change->half == BF_EVENT_SECOND_HALF)
+	{
+		BF_TRY(put_from_key(e, &e->header, c, c->vector, row, err));
+		BF_DATA(err, bf_valid(c->vector->validity, row), -1, "the old key lacks this column");
+		return BF_OK;
+	}
 	if (c->member->of_key)
 		return bfi_column_put(c, row, err);
 	BF_TRY(find_old_and_new(c, &old, &new, err));

@@ -9,18 +9,40 @@ bf_event_has_key(BfEventKind kind)
 	return kind == BF_EVENT_ROW || kind == BF_EVENT_DELETE || kind == BF_EVENT_OLD_KEY;
 }
 
-/* Nothing is lost with the tombstone that Debezium sends after a delete. */
-bool
-bf_event_ignores_tombstone(BfEventPass *p, BfEventTrust *trust, int32_t partition,
-						   const BfEvent *change)
+static BfEventLast
+last_after(BfEnvelope envelope, const BfEvent *change)
 {
-	bool ignores = change->kind == BF_EVENT_UNREAD_TOMBSTONE || !bf_event_is_trusted(trust, change);
+	if (change->kind == BF_EVENT_DELETE && change->key_bytes == 0)
+		return BF_LAST_DELETE;
+	if (envelope == BF_ENVELOPE_NONE)
+		return BF_LAST_UNKNOWN;
+	return change->snapshot == BF_SNAPSHOT_FIRST || change->snapshot == BF_SNAPSHOT_MIDDLE
+			   ? BF_LAST_SNAPSHOT
+			   : BF_LAST_CHANGE;
+}
 
+BfEventVerdict
+bf_event_judge(BfEventTrust *trust, BfEnvelope envelope, const BfEvent *change)
+{
+	const BfEventLast last = trust->last;
+	const bool is_doubted =
+		change->kind == BF_EVENT_UNREAD_TOMBSTONE || !bf_event_is_trusted(trust, change);
+
+	if (change->kind == BF_EVENT_NONE)
+		return BF_VERDICT_SKIP;
 	bf_event_trust_note(trust, change);
-	p->n_ignored +=
-		ignores && !(p->last_partition == partition && p->last.kind == BF_EVENT_DELETE &&
-					 p->last.key != BF_EVENT_KEY_USED);
-	return ignores;
+	trust->last = last_after(envelope, change);
+	if (is_doubted)
+		return last == BF_LAST_DELETE ? BF_VERDICT_SKIP : BF_VERDICT_BAD_TOMBSTONE;
+	if (change->snapshot == BF_SNAPSHOT_NONE)
+		return BF_VERDICT_APPLY;
+	/* After a seek, only the offset tells of earlier records. */
+	if (last == BF_LAST_UNKNOWN)
+		return change->snapshot == BF_SNAPSHOT_FIRST && change->entry > 0 ? BF_VERDICT_NEW_SNAPSHOT
+																		  : BF_VERDICT_APPLY;
+	return last != BF_LAST_SNAPSHOT || change->snapshot == BF_SNAPSHOT_FIRST
+			   ? BF_VERDICT_NEW_SNAPSHOT
+			   : BF_VERDICT_APPLY;
 }
 
 bool

@@ -5,27 +5,32 @@
 #ifndef BF_READ_VALUE_EVENT_PASS_H
 #define BF_READ_VALUE_EVENT_PASS_H
 
+#include "read/value/format.h"
 #include "read/value/ingest_offsets.h"
 
-/* The state of one pass over a topic's change events. The caller keeps all but `n_ignored` up to
- * date. */
+/* The state of one pass over a topic's change events. The caller keeps it up to date. */
 typedef struct BfEventPass
 {
 	/* Offset of the last truncate event in its partition; -1 if this pass has seen none. */
 	int64_t truncate_offset;
 	int32_t last_partition; /* the partition of the previous change; -1: there is none */
 	BfEvent last;
-	/* Number of ignored tombstones, except those right after a delete event with its own row. */
-	int64_t n_ignored;
 } BfEventPass;
 
 extern bool bf_event_has_key(BfEventKind kind);
-/*
- * Is the change a tombstone that must not be applied? Also records in the partition's `trust`
- * whether the change's record key matched the primary key.
- */
-extern bool bf_event_ignores_tombstone(BfEventPass *p, BfEventTrust *trust, int32_t partition,
-									   const BfEvent *change);
+
+/* What a change means after the earlier records of its partition. */
+typedef enum BfEventVerdict
+{
+	BF_VERDICT_APPLY,
+	BF_VERDICT_SKIP,		  /* it changes nothing, as the tombstone behind a delete */
+	BF_VERDICT_BAD_TOMBSTONE, /* its key may not be the primary key */
+	BF_VERDICT_NEW_SNAPSHOT	  /* it is the partition's first row of a snapshot after other events */
+} BfEventVerdict;
+
+/* Also notes the change in its partition's `trust`. */
+extern BfEventVerdict
+bf_event_judge(BfEventTrust *trust, BfEnvelope envelope, const BfEvent *change);
 /* Did the change happen before the last truncate? */
 extern bool bf_event_is_truncated(const BfEventPass *p, const BfIngestTruncate *last,
 								  int32_t partition, const BfEvent *change);

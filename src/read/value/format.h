@@ -71,6 +71,14 @@ typedef enum BfEnvelope
 	BF_ENVELOPE_DEBEZIUM
 } BfEnvelope;
 
+/* What a feed does with another snapshot of its source's table. */
+typedef enum BfSnapshots
+{
+	BF_SNAPSHOTS_ERROR,
+	BF_SNAPSHOTS_REPLACE,
+	BF_SNAPSHOTS_MERGE
+} BfSnapshots;
+
 /* Of a time that is a number. */
 typedef enum BfTimeUnit
 {

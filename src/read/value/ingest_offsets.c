@@ -8,8 +8,26 @@
 
 #define TRUNCATED "truncated@"
 #define KEYS "keys@"
+#define LAST "last@"
+#define EXPIRED "expired@"
+#define SKIPPED "skipped@"
+#define OUTDATED "outdated@"
 #define SCHEMAS "schemas@"
 #define PARTITIONS_MAX 1000000
+
+static BfStatus
+append_last(BfBuffer *text, const BfIngestPast *past, BfError *err)
+{
+	int32_t n = past->n_trust;
+
+	while (n > 0 && past->trust[n - 1].last == BF_LAST_UNKNOWN)
+		n--;
+	if (n > 0)
+		BF_TRY(bf_text_put(text, " " LAST, err));
+	for (const BfEventTrust *t = past->trust; n-- > 0; t++)
+		BF_TRY(bf_buffer_u8(text, t->last != BF_LAST_UNKNOWN ? (uint8_t) t->last : '-', err));
+	return BF_OK;
+}
 
 static BfStatus
 append_past(BfBuffer *text, const BfIngestPast *past, BfError *err)
@@ -29,6 +47,14 @@ append_past(BfBuffer *text, const BfIngestPast *past, BfError *err)
 		for (int32_t i = 0; i < trust->n_keys; i++)
 			BF_TRY(bf_buffer_printf(text, err, ":%u", trust->keys[i]));
 	}
+	BF_TRY(append_last(text, past, err));
+	if (past->expiry_rule != 0)
+		BF_TRY(bf_buffer_printf(text, err, " " EXPIRED "%lld:%u", (long long) past->expired_before,
+								past->expiry_rule));
+	if (past->n_skipped > 0)
+		BF_TRY(bf_buffer_printf(text, err, " " SKIPPED "%lld", (long long) past->n_skipped));
+	if (past->is_outdated)
+		BF_TRY(bf_text_put(text, " " OUTDATED, err));
 	if (past->has_schema_ids)
 		BF_TRY(bf_buffer_printf(text, err, " " SCHEMAS "%lld:%lld", (long long) past->schema_ids[0],
 								(long long) past->schema_ids[1]));
@@ -86,6 +112,28 @@ read_trust(BfArena *a, const char *numbers, BfIngestPast *past, BfError *err)
 }
 
 static BfStatus
+read_last(BfArena *a, const char *letters, BfIngestPast *past, BfError *err)
+{
+	const size_t n = strspn(letters, "cdr-");
+	const BfEventTrust *trust = past->trust;
+	size_t room = 1;
+
+	BF_DATA(err, n < PARTITIONS_MAX, -1, "there are too many partitions");
+	while (room < n)
+		room *= 2;
+	if ((int32_t) n > past->n_trust)
+	{
+		BF_NEW(a, past->trust, room, err);
+		for (int32_t p = 0; p < past->n_trust; p++)
+			past->trust[p] = trust[p];
+		past->n_trust = (int32_t) n;
+	}
+	for (size_t p = 0; p < n; p++)
+		past->trust[p].last = letters[p] != '-' ? (BfEventLast) letters[p] : BF_LAST_UNKNOWN;
+	return BF_OK;
+}
+
+static BfStatus
 read_word(BfArena *a, char *word, BfIngestOffsets *out, BfError *err)
 {
 	const char *numbers = strchr(word, '@');
@@ -102,6 +150,17 @@ read_word(BfArena *a, char *word, BfIngestOffsets *out, BfError *err)
 	}
 	else if (strncmp(word, KEYS, strlen(KEYS)) == 0)
 		return read_trust(a, numbers, past, err);
+	else if (strncmp(word, LAST, strlen(LAST)) == 0)
+		return read_last(a, word + strlen(LAST), past, err);
+	else if (strncmp(word, EXPIRED, strlen(EXPIRED)) == 0)
+	{
+		past->expired_before = next_number(&numbers);
+		past->expiry_rule = (uint32_t) next_number(&numbers);
+	}
+	else if (strncmp(word, SKIPPED, strlen(SKIPPED)) == 0)
+		past->n_skipped = (uint32_t) next_number(&numbers);
+	else if (strcmp(word, OUTDATED) == 0)
+		past->is_outdated = true;
 	else if (strncmp(word, SCHEMAS, strlen(SCHEMAS)) == 0)
 	{
 		past->has_schema_ids = true;

@@ -9,6 +9,10 @@
  *
  *   truncated@<partition>:<timestamp>:<lsn>:<event time>   the last truncate among partitions
  *   keys@<partition>:<excess>:<hash>:<hash>...             for each partition with doubted keys
+ *   last@<letters>                                         each partition's BfEventLast, or -
+ *   expired@<time>:<rule>                                  what the table's retention has deleted
+ *   skipped@<number>                                       bad records since the last row
+ *   outdated@                                              the table has rows of later records
  *   schemas@<value's id>:<key's id>                        the last that were assumed, or -1
  */
 #ifndef BF_READ_VALUE_INGEST_OFFSETS_H
@@ -32,6 +36,12 @@ typedef struct BfIngestPast
 	BfEventTrust *trust;
 	bool has_schema_ids;
 	int64_t schema_ids[2];
+	/* A retention has deleted the rows before this time. `expiry_rule` is a hash of its options; 0:
+	 * none has. */
+	int64_t expired_before;
+	uint32_t expiry_rule;
+	int64_t n_skipped;
+	bool is_outdated;
 } BfIngestPast;
 
 typedef struct BfIngestOffsets

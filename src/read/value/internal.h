@@ -174,6 +174,8 @@ typedef struct BfiSource
 	BfView text;
 	const BfJsonNode *top;
 	const BfJsonNode *payload; /* if `top` is Kafka Connect's envelope */
+	bool has_bad_text;		   /* with nulls_text: the record has what is no text */
+	bool is_misfit;			   /* the row's error ends the scan; see bfi_misfit */
 	const BfJsonNode *changed; /* if that, or `top`, is Debezium's change event: its row */
 	struct
 	{
@@ -193,6 +195,14 @@ bfi_source_begin(BfiSource *s, BfView bytes, bool *has_row, BfError *err) BF_MUS
 extern BfStatus bfi_source_next(BfiSource *s, BfError *err) BF_MUST_CHECK;
 /* Makes the record that was begun the digits of a binary integer, whatever its format is. */
 extern BfStatus bfi_source_take_integer(BfiSource *s, BfView bytes, BfError *err) BF_MUST_CHECK;
+
+/* As bfi_hinted, for a row which shows that the columns no longer fit their source. */
+static inline BfStatus
+bfi_misfit(BfiSource *s, const char *hint, BfError *err)
+{
+	s->is_misfit = true;
+	return bfi_hinted(err, hint);
+}
 
 static inline bool
 bfi_source_has_more(const BfiSource *s)
@@ -277,24 +287,6 @@ extern BfStatus bfi_member_find(BfiSource *s, BfiPlace object, const char *name,
 /* Makes *text valid, with a copy in `a` if it is not. In JSON that concerns escapes too. */
 extern BfStatus bfi_mend_text(BfArena *a, bool is_json, BfView *text, BfError *err) BF_MUST_CHECK;
 
-/* ---- survey.c ---- */
-
-#define BFI_SURVEY_SHAPES 32
-
-typedef struct BfiSurvey
-{
-	const BfValueSurvey *to; /* borrowed */
-	BfiPath *paths;			 /* of all columns that read the value */
-	int32_t n_paths;
-	bool reads_all; /* a column has the whole value */
-	uint64_t shapes[BFI_SURVEY_SHAPES];
-} BfiSurvey;
-
-extern BfStatus bfi_survey_init(BfArena *a, const BfValueSpec *spec, const BfValueSurvey *to,
-								BfiSurvey *s, BfError *err) BF_MUST_CHECK;
-/* Reports the unread members of the source's row. */
-extern BfStatus bfi_survey_row(BfiSurvey *s, const BfiSource *value, BfError *err) BF_MUST_CHECK;
-
 /* ---- logical.c ---- */
 
 /* The string that has the node's decimal in base64, by its logical type or as Debezium's
@@ -313,6 +305,7 @@ typedef struct BfiMemberColumn
 {
 	const BfField *field;
 	const BfValueMember *member;
+	const BfValueSpec *spec; /* NULL in a file */
 	BfiSource *source;
 	BfiPath path;
 	BfVector *vector;
@@ -324,11 +317,21 @@ typedef struct BfiMemberColumn
 	BfVector *in_key;
 } BfiMemberColumn;
 
+/* A value as text, on its way into a column. */
+typedef struct BfiScalar
+{
+	BfView text;
+	bool quoted;
+	BfTimeUnit unit;
+	BfView shown;  /* in an error */
+	BfKind source; /* as in BfiTimeRules */
+} BfiScalar;
+
 #define BFI_QUOTE_BYTES 68
 
 /* For errors: the beginning of the text on one line, with a blank before it. */
 extern void bfi_quote(BfView text, char out[BFI_QUOTE_BYTES]);
-extern bool bfi_wants_number(const BfField *f);
+extern bool bfi_wants_time(const BfField *f);
 /* From the row of its source. */
 extern BfStatus bfi_column_put(const BfiMemberColumn *c, int32_t row, BfError *err) BF_MUST_CHECK;
 /* The same, if the source's last search was for the column's member and has found `p`. */
@@ -337,6 +340,52 @@ bfi_column_put_found(const BfiMemberColumn *c, BfiPlace p, int32_t row, BfError 
 /* From a place in its source. */
 extern BfStatus
 bfi_column_put_at(const BfiMemberColumn *c, BfiPlace p, int32_t row, BfError *err) BF_MUST_CHECK;
+
+/* ---- doubts.c ---- */
+
+/* Fails if the value, which has become that row, is doubtful. `p` has no node if it was no JSON. */
+extern BfStatus
+bfi_doubt_scalar(const BfiMemberColumn *c, BfiPlace p, const BfiScalar *s, const BfField *f,
+				 const BfVector *v, int32_t row, BfError *err) BF_MUST_CHECK;
+/* Fails unless the column's option may tell the scale of a decimal. */
+extern BfStatus bfi_doubt_scale(const BfiMemberColumn *c, BfError *err) BF_MUST_CHECK;
+
+/* ---- survey.c ---- */
+
+#define BFI_SURVEY_SHAPES 32
+
+typedef struct BfiSurvey
+{
+	const BfValueSpec *spec; /* borrowed */
+	const BfValueSurvey *to; /* borrowed */
+	BfiPath *own;			 /* by field: the path that its column declares */
+	BfiPath *paths;			 /* by field: that one, or the former name that the row has */
+	bool has_former_names;
+	int64_t time_ms; /* of the row, if members are ignored */
+	bool reads_all;	 /* a column has the whole row */
+	uint64_t shapes[BFI_SURVEY_SHAPES];
+} BfiSurvey;
+
+extern BfStatus bfi_survey_init(BfArena *a, const BfValueSpec *spec, const BfValueSurvey *to,
+								BfiSurvey *s, BfError *err) BF_MUST_CHECK;
+/* Sets `time_ms`: that of a change in its source, or else that of its record. */
+extern void bfi_survey_time(BfiSurvey *s, const BfiSource *value, int64_t record_ms);
+/* Sets `paths` for the source's row. */
+extern void bfi_survey_names(BfiSurvey *s, const BfiSource *value);
+/* Is the row's member of this column's name that of another column, which had the name before? */
+extern bool bfi_survey_is_taken(const BfiSurvey *s, int32_t field);
+/* Reports the unread members of the source's row, or refuses them in a change event. */
+extern BfStatus bfi_survey_row(BfiSurvey *s, BfiSource *value, BfError *err) BF_MUST_CHECK;
+/* The row lacks the column's member. Fails if it may have it under another name. */
+extern BfStatus
+bfi_survey_absent(const BfiSurvey *s, const BfiMemberColumn *c, BfError *err) BF_MUST_CHECK;
+/* Fails if a field that `may_hide` does hide a member of the row. */
+extern BfStatus bfi_survey_hidden(const BfiSurvey *s, const BfiSource *value, int32_t field,
+								  BfView key, BfError *err) BF_MUST_CHECK;
+/* Is a place of the source's document inside its row, and not in an envelope? */
+extern bool bfi_member_of_row(const BfiSource *value, BfiPlace p);
+/* Do they differ at most in case and in separators, as sensor_id and sensorId do? */
+extern bool bfi_names_are_alike(const char *name, BfView member);
 
 /* ---- event.c, event_key.c ---- */
 
@@ -350,6 +399,7 @@ typedef struct BfiEvents
 	const BfValueChanges *spec;
 	BfiSource *value; /* borrowed; NULL if values are bytes */
 	BfiSource key;
+	BfiSource header;				/* the old key that a header has */
 	const BfiMemberColumn *columns; /* borrowed */
 	int32_t n_columns;
 	/* Of the current record. */
@@ -377,9 +427,12 @@ extern BfStatus bfi_event_put_deleted(BfiEvents *e, const BfiMemberColumn *c, in
 extern uint32_t bfi_event_key_hash(BfView key);
 /* Is the event an update whose "before" spells the primary key differently? */
 extern BfStatus bfi_event_moves(const BfiEvents *e, bool *moves, BfError *err) BF_MUST_CHECK;
-/* Reads a column of the primary key as it was before such an update. */
+/* Sets change->half by the record's headers, which are JSON as in a log's column. */
 extern BfStatus
-bfi_event_put_old(const BfiMemberColumn *c, int32_t row, BfError *err) BF_MUST_CHECK;
+bfi_event_read_headers(BfiEvents *e, BfView headers, BfEvent *change, BfError *err) BF_MUST_CHECK;
+/* Reads a column of the primary key as it was before such an update, or before the second half. */
+extern BfStatus bfi_event_put_old(BfiEvents *e, const BfiMemberColumn *c, int32_t row,
+								  const BfEvent *change, BfError *err) BF_MUST_CHECK;
 /* Compares the record's key with the primary key in that row of the columns. */
 extern BfStatus
 bfi_event_compare_key(BfiEvents *e, int32_t row, BfEventKey *out, BfError *err) BF_MUST_CHECK;

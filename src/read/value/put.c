@@ -5,20 +5,12 @@
  * types decoded in a member that was found inside an envelope. A member that the path spells out
  * keeps its encoding as text, which is what release 0.2 gave.
  */
-#include "base/civil.h"
 #include "read/value/internal.h"
 
 #include "base/ascii.h"
 #include "vec/fill.h"
 
 #define QUOTE_BYTES_MAX (BFI_QUOTE_BYTES - 8)
-/* As seconds, these are the years 1973 to 2286. */
-#define LIKE_SECONDS_DIGITS_MIN 9
-#define LIKE_SECONDS_DIGITS_MAX 10
-/* The years 1653 and 2286, and the years 1 and 9999, which stand for "always" and "never". */
-#define NEAR_DAYS 115740
-#define YEAR_2_DAY (-718797)
-#define YEAR_9999_DAY 2932532
 
 static bool
 is_numeric_text(const BfField *f)
@@ -35,15 +27,21 @@ wants_interval(const BfField *f)
 }
 
 bool
-bfi_wants_number(const BfField *f)
+bf_value_wants_number(const BfField *f)
 {
 	return (f->type.kind >= BF_KIND_INT8 && f->type.kind <= BF_KIND_DECIMAL) || is_numeric_text(f);
 }
 
-static bool
-wants_time(const BfField *f)
+bool
+bfi_wants_time(const BfField *f)
 {
 	return f->type.kind >= BF_KIND_DATE && f->type.kind <= BF_KIND_TIMESTAMPTZ;
+}
+
+bool
+bf_value_takes_unit(const BfField *f)
+{
+	return bfi_wants_time(f) || wants_interval(f);
 }
 
 /* ---- errors ---- */
@@ -93,16 +91,16 @@ hint_for(const BfiMemberColumn *c, const BfField *f, BfView shown)
 	bool is_number = text.len > 0 && bfi_json_number(text) == text.len;
 	char number[BFI_SCALAR_BYTES];
 
-	if (wants_time(f) && f->type.kind != BF_KIND_TIME && bfi_time_infinity(text) != 0)
+	if (bfi_wants_time(f) && f->type.kind != BF_KIND_TIME && bfi_time_infinity(text) != 0)
 		return "A lake table's dates and timestamps are finite. Declare the column as text, or set "
 			   "option \"bad_members\" to 'null'.";
 	if (f->type.kind == BF_KIND_DECIMAL && !is_number && bfi_number_text(text, number) &&
 		!bf_ascii_digit(number[*number == '-']))
 		return "A numeric(p,s) of records is finite. Declare the column as numeric without a "
 			   "precision, or set option \"bad_members\" to 'null'.";
-	if ((wants_time(f) || wants_interval(f)) && is_number)
+	if (bf_value_takes_unit(f) && is_number)
 		return "Column option \"unit\" says whether a number counts 's', 'ms', 'us' or 'ns'.";
-	if (bfi_wants_number(f) && quotes && !is_number && text.len > 0 && text.len % 4 == 0 &&
+	if (bf_value_wants_number(f) && quotes && !is_number && text.len > 0 && text.len % 4 == 0 &&
 		!c->member->in_base64)
 		return "If the value is a decimal in base64, set column option \"base64_scale\" to its "
 			   "scale. To read such values as NULL, set option \"bad_members\" to 'null'.";
@@ -127,15 +125,6 @@ refuse(const BfiMemberColumn *c, const BfField *f, BfView shown, BfError *err)
 
 /* ---- scalars ---- */
 
-typedef struct Scalar
-{
-	BfView text;
-	bool quoted;
-	BfTimeUnit unit;
-	BfView shown;  /* in an error */
-	BfKind source; /* as in BfiTimeRules */
-} Scalar;
-
 static BfStatus
 keep_text(const BfiMemberColumn *c, const char *text, BfView *out, BfError *err)
 {
@@ -144,28 +133,6 @@ keep_text(const BfiMemberColumn *c, const char *text, BfView *out, BfError *err)
 	out->len = (uint32_t) strlen(text);
 	BF_TRY_PTR(a, out->ptr, bf_arena_memdup(a, text, out->len + 1), err);
 	return BF_OK;
-}
-
-static void
-doubt(const BfiMemberColumn *c, BfValueDoubt why)
-{
-	if (c->source->seen != NULL)
-		c->source->seen->doubt(c->source->seen, why, c->field->name);
-}
-
-/* The number had no unit, and has become that row. */
-static void
-doubt_unit(const BfiMemberColumn *c, BfView number, const BfVector *v, int32_t row)
-{
-	bool is_date = v->type.kind == BF_KIND_DATE;
-	int64_t day = is_date ? v->data.i32[row] : v->data.i64[row] / (BF_SECONDS_PER_DAY * 1000000);
-	int64_t ignored;
-	size_t digits = bf_ascii_number(number.ptr, number.len, INT64_MAX, &ignored);
-
-	if (!is_date && digits >= LIKE_SECONDS_DIGITS_MIN && digits <= LIKE_SECONDS_DIGITS_MAX)
-		doubt(c, BF_DOUBT_SECONDS);
-	else if ((day > NEAR_DAYS && day < YEAR_9999_DAY) || (day < -NEAR_DAYS && day >= YEAR_2_DAY))
-		doubt(c, BF_DOUBT_FAR_TIME);
 }
 
 static int64_t
@@ -179,22 +146,22 @@ number_behind(const char *mark)
 
 /* The row stays NULL if the option says so, and the text is a number or spells an infinity. */
 static BfStatus
-put_misfit(const BfiMemberColumn *c, const Scalar *s, const BfField *f, BfVector *v, int32_t row,
+put_misfit(const BfiMemberColumn *c, const BfiScalar *s, const BfField *f, BfVector *v, int32_t row,
 		   BfError *err)
 {
 	char number[BFI_SCALAR_BYTES];
 
 	if (!c->member->nulls_out_of_range ||
-		!(wants_time(f) ? bfi_time_infinity(s->text) != 0 ||
-							  (s->unit != BF_UNIT_NONE && bfi_number_text(s->text, number))
-						: bfi_wants_number(f) && bfi_number_text(s->text, number)))
+		!(bfi_wants_time(f) ? bfi_time_infinity(s->text) != 0 ||
+								  (s->unit != BF_UNIT_NONE && bfi_number_text(s->text, number))
+							: bf_value_wants_number(f) && bfi_number_text(s->text, number)))
 		return refuse(c, f, s->shown, err);
 	bf_fill_begin(v, row, false);
 	return BF_OK;
 }
 
 static BfStatus
-put_numeric_text(const BfiMemberColumn *c, const Scalar *s, const BfField *f, BfVector *v,
+put_numeric_text(const BfiMemberColumn *c, const BfiScalar *s, const BfField *f, BfVector *v,
 				 int32_t row, BfError *err)
 {
 	const char *modifier = strchr(f->doc, '(');
@@ -211,7 +178,8 @@ put_numeric_text(const BfiMemberColumn *c, const Scalar *s, const BfField *f, Bf
 
 /* The server reads a number without a unit as seconds, which producers rarely mean. */
 static BfStatus
-put_interval(const BfiMemberColumn *c, const Scalar *s, const BfField *f, BfView *out, BfError *err)
+put_interval(const BfiMemberColumn *c, const BfiScalar *s, const BfField *f, BfView *out,
+			 BfError *err)
 {
 	char text[BFI_SCALAR_BYTES];
 
@@ -222,12 +190,12 @@ put_interval(const BfiMemberColumn *c, const Scalar *s, const BfField *f, BfView
 }
 
 static BfStatus
-put_scalar(const BfiMemberColumn *c, const Scalar *s, const BfField *f, BfVector *v, int32_t row,
+put_scalar(const BfiMemberColumn *c, const BfiScalar *s, const BfField *f, BfVector *v, int32_t row,
 		   BfError *err)
 {
 	BfiTimeRules times = {s->unit,
 						  c->zones,
-						  wants_time(f) && f->doc != NULL ? *f->doc - '0' : 6,
+						  bfi_wants_time(f) && f->doc != NULL ? *f->doc - '0' : 6,
 						  c->member->for_lake,
 						  c->member->date_order,
 						  c->member->clock,
@@ -252,8 +220,6 @@ put_scalar(const BfiMemberColumn *c, const Scalar *s, const BfField *f, BfVector
 		*err = c->zones->failure;
 		return err->code;
 	}
-	if (!s->quoted && s->unit == BF_UNIT_NONE && wants_time(f) && f->type.kind != BF_KIND_TIME)
-		doubt_unit(c, s->text, v, row);
 	return BF_OK;
 }
 
@@ -279,10 +245,14 @@ decode_text(const BfiMemberColumn *c, BfiPlace p, BfView *out, BfError *err)
 		return BF_OK;
 	BF_TRY(bfi_logical_text(c->source, p, text, err));
 	if (text[0] != '\0' && !c->source->search.went_inside)
-		doubt(c, BF_DOUBT_ENCODED);
-	else if (text[0] != '\0')
-		return keep_text(c, text, out, err);
-	return BF_OK;
+	{
+		bf_error(err, BF_ERR_CORRUPT,
+				 "the value is a date, time or decimal as Kafka Connect encodes it");
+		return bfi_hinted(err,
+						  "Declare the column as date, time, timestamp or numeric. To keep the "
+						  "encoding, name the member in the column option \"member\".");
+	}
+	return text[0] != '\0' ? keep_text(c, text, out, err) : BF_OK;
 }
 
 /* MongoDB's extended JSON wraps scalars, as in {"$numberLong": "1"}. */
@@ -296,9 +266,16 @@ unwrapped(const BfiSource *s, BfiPlace p)
 	return p;
 }
 
+/* A source's wider type has another unit, so a feed's option only stands in for a schema. */
+static bool
+follows_schema(const BfiMemberColumn *c, BfiPlace p)
+{
+	return c->spec != NULL && c->spec->is_feed && bfi_connect_logical(p).unit != BF_UNIT_NONE;
+}
+
 /* Gives a number the unit of its logical type. */
 static BfStatus
-take_unit(BfiPlace p, const BfField *f, Scalar *s, BfError *err)
+take_unit(BfiPlace p, const BfField *f, BfiScalar *s, BfError *err)
 {
 	BfiConnectType logical = bfi_connect_logical(p);
 
@@ -330,31 +307,34 @@ put_leaf(const BfiMemberColumn *c, BfiPlace p, const BfField *f, BfVector *v, in
 		 BfError *err)
 {
 	int32_t scale = 0;
-	const BfJsonNode *decimal = bfi_wants_number(f) ? base64_decimal(c, p, &scale) : NULL;
+	const BfJsonNode *decimal = bf_value_wants_number(f) ? base64_decimal(c, p, &scale) : NULL;
 	const BfJsonNode *n = decimal != NULL ? decimal : p.node;
-	Scalar s = {n->text, n->kind == BF_JSON_STRING, c->member->unit, p.node->text,
-				wants_time(f) ? source_kind(p) : BF_KIND_NULL};
+	BfiScalar s = {n->text, n->kind == BF_JSON_STRING, c->member->unit, p.node->text,
+				   bfi_wants_time(f) ? source_kind(p) : BF_KIND_NULL};
 	char number[BFI_SCALAR_BYTES];
 
 	if (s.quoted)
 		BF_TRY(bfi_json_string(c->source->of_batch, n, &s.text, err));
 	if (decimal != NULL)
 	{
+		if (c->member->in_base64 && bfi_logical_decimal(p, &(int32_t){0}) == NULL)
+			BF_TRY(bfi_doubt_scale(c, err));
 		if (!bfi_decimal_text(s.text, scale, number))
 			return refuse(c, f, s.shown, err);
 		BF_TRY(keep_text(c, number, &s.text, err));
 	}
-	if (s.unit == BF_UNIT_NONE && (wants_time(f) || wants_interval(f)))
+	if (bf_value_takes_unit(f) && (s.unit == BF_UNIT_NONE || follows_schema(c, p)))
 		BF_TRY(take_unit(p, f, &s, err));
 	else if (f->type.kind == BF_KIND_STRING && f->doc == NULL)
 		BF_TRY(decode_text(c, p, &s.text, err));
-	return put_scalar(c, &s, f, v, row, err);
+	BF_TRY(put_scalar(c, &s, f, v, row, err));
+	return bfi_doubt_scalar(c, p, &s, f, v, row, err);
 }
 
 /* ---- nodes ---- */
 
-/* Debezium writes a JSON column as a string. Only a schema can say so, and an event may lack one.
- */
+/* Debezium writes a JSON column as a string. An event may have no schema that says so, and
+ * MariaDB's does not. */
 static BfStatus
 open_json_string(const BfiMemberColumn *c, BfiPlace *p, BfError *err)
 {
@@ -363,7 +343,7 @@ open_json_string(const BfiMemberColumn *c, BfiPlace *p, BfError *err)
 	BfView text;
 
 	if (!c->member->in_row || p->node->kind != BF_JSON_STRING || p->document != &s->document ||
-		bfi_type_of(*p) != NULL)
+		bfi_connect_logical(*p).kind != BF_KIND_NULL)
 		return BF_OK;
 	BF_TRY(bfi_json_string(s->of_batch, p->node, &text, err));
 	if (bfi_json_parse(s->of_record, text, s->fallback.nodes, &root, err) != BF_OK)
@@ -391,17 +371,31 @@ put_json(const BfiMemberColumn *c, BfiPlace p, BfVector *v, int32_t row, BfError
 	return bfi_json_unescape(c->source->of_record, v->data.view[row], &ignored, err);
 }
 
+/* With nulls_text: has a scalar or a JSON value something that is no text? */
+static BfStatus
+find_bad_text(const BfiMemberColumn *c, BfView text, bool *is_bad, BfError *err)
+{
+	const uint8_t *unmended = text.ptr;
+
+	BF_TRY(bfi_mend_text(c->source->of_record, c->source->top != NULL, &text, err));
+	*is_bad = text.ptr != unmended;
+	return BF_OK;
+}
+
 static BfStatus
 put_node(const BfiMemberColumn *c, BfiPlace p, const BfField *f, BfVector *v, int32_t row,
 		 BfError *err)
 {
 	const BfJsonNode *n = p.node;
 	BfiPlace part = p;
+	bool is_null = n == NULL || n->kind == BF_JSON_NULL;
 	int32_t item;
 
 	BF_ASSERT(v->n_children == f->n_children);
-	bf_fill_begin(v, row, n != NULL && n->kind != BF_JSON_NULL);
-	if (n == NULL || n->kind == BF_JSON_NULL)
+	if (!is_null && c->source->has_bad_text && f->n_children == 0)
+		BF_TRY(find_bad_text(c, n->text, &is_null, err));
+	bf_fill_begin(v, row, !is_null);
+	if (is_null)
 		return BF_OK;
 	switch (f->type.kind)
 	{
@@ -445,10 +439,14 @@ bfi_column_put(const BfiMemberColumn *c, int32_t row, BfError *err)
 
 	if (s->top == NULL)
 	{
-		bf_fill_begin(c->vector, row, s->text.ptr != NULL);
-		if (s->text.ptr == NULL)
+		bool is_null = s->text.ptr == NULL;
+
+		if (!is_null && s->has_bad_text)
+			BF_TRY(find_bad_text(c, s->text, &is_null, err));
+		bf_fill_begin(c->vector, row, !is_null);
+		if (is_null)
 			return BF_OK;
-		return put_scalar(c, &(Scalar){s->text, true, c->member->unit, s->text, BF_KIND_NULL},
+		return put_scalar(c, &(BfiScalar){s->text, true, c->member->unit, s->text, BF_KIND_NULL},
 						  c->field, c->vector, row, err);
 	}
 	s->search.row_first = c->member->in_row;
@@ -462,7 +460,13 @@ bfi_column_put_found(const BfiMemberColumn *c, BfiPlace p, int32_t row, BfError 
 	const BfiSource *s = c->source;
 
 	if (s->search.met_hidden && c->member->is_named)
-		doubt(c, BF_DOUBT_HIDDEN);
+	{
+		bf_error(err, BF_ERR_CORRUPT,
+				 "both the envelope and the row in it have a member of this name");
+		return bfi_hinted(err, "Set the column option \"member\" to 'after.name' for the row of a "
+							   "change event, to 'payload.name' for another row, or to '/name' for "
+							   "the envelope.");
+	}
 	if (p.node == s->top && s->payload != NULL && wants_payload(c))
 		p.node = s->payload;
 	return put_node(c, p, c->field, c->vector, row, err);

@@ -24,8 +24,7 @@ struct BfRegistry
 	BfBuffer *text; /* a path or a set of descriptors, while it is put together */
 	BfMap numbers;	/* id -> place in `schemas` */
 	const BfValueSchema *schemas[BF_REGISTRY_IDS_MAX];
-	int32_t status;	 /* of the last answer */
-	BfError failure; /* why bf_registry_try_schema has given up */
+	int32_t status; /* of the last answer */
 	bool asked_latest;
 	int64_t latest_id;
 	const BfValueSchema *latest;
@@ -374,24 +373,4 @@ bf_registry_schema(BfRegistry *r, int64_t id, const BfValueSchema **out, BfError
 		return blame(r, path, err);
 	r->schemas[r->numbers.n] = *out;
 	return bf_map_put_number(&r->numbers, id, r->numbers.n, &number, err);
-}
-
-BfStatus
-bf_registry_try_schema(BfRegistry *r, int64_t id, const BfValueSchema **out, BfError *err)
-{
-	*out = NULL;
-	if ((r->failure.code != BF_OK && bf_map_find_number(&r->numbers, id) == NULL) ||
-		bf_registry_schema(r, id, out, err) == BF_OK)
-		return BF_OK;
-	if (err->code == BF_ERR_CANCEL || err->code == BF_ERR_NOMEM || err->code == BF_ERR_HOST)
-		return err->code;
-	*out = NULL;
-	r->failure = *err;
-	return BF_OK;
-}
-
-const BfError *
-bf_registry_failure(const BfRegistry *r)
-{
-	return r->failure.code != BF_OK ? &r->failure : NULL;
 }

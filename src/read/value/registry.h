@@ -57,13 +57,8 @@ bf_registry_new(const BfNetHost *net, BfArena *a, const BfRegistrySource *source
 /* *out = NULL: the registry has none of that id. Each id is asked for once. */
 extern BfStatus bf_registry_schema(BfRegistry *r, int64_t id, const BfValueSchema **out,
 								   BfError *err) BF_MUST_CHECK;
-/* The same for a caller that can do without. After a failure the registry is not asked again. */
-extern BfStatus bf_registry_try_schema(BfRegistry *r, int64_t id, const BfValueSchema **out,
-									   BfError *err) BF_MUST_CHECK;
 /* Asks for the list of subjects. *logged_in tells a missing right from other failures. */
 extern BfStatus bf_registry_try_listing(BfRegistry *r, bool *logged_in, BfError *err) BF_MUST_CHECK;
-/* The failure of bf_registry_try_schema; NULL = none. */
-extern const BfError *bf_registry_failure(const BfRegistry *r);
 /* The subject's latest version; *out = NULL if there is no subject, or the registry does not show
  * it. It is asked for once. */
 extern BfStatus bf_registry_latest(BfRegistry *r, int64_t *id, const BfValueSchema **out,

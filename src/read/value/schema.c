@@ -3,7 +3,6 @@
  */
 #include "read/value/schema.h"
 
-#include "base/ascii.h"
 #include "read/value/internal.h"
 
 #define RAW_SPARE_BYTES 65536
@@ -60,10 +59,12 @@ flag_fields(BfValueNames *names, const BfiProtoType *message, BfError *err)
 	names->flags->len = 0;
 	for (int32_t f = 0; f < message->n_members; f++)
 	{
+		const BfView name = {(const uint8_t *) message->members[f].name,
+							 (uint32_t) strlen(message->members[f].name)};
 		bool named = all;
 
 		for (int32_t i = 0; i < names->n && !named; i++)
-			named = bf_ascii_same(names->names[i], message->members[f].name);
+			named = bfi_names_are_alike(names->names[i], name);
 		BF_TRY(bf_buffer_u8(names->flags, named, err));
 	}
 	names->type = message;

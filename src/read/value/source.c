@@ -102,23 +102,29 @@ bf_value_has_one_schema(BfArena *a, const BfValueSource *source)
 
 /* Avro has no field tags, so the wrong schema can give wrong values. The registry's schema is the
  * writer's if it describes the same record; else the ids are those of some other registry. Without
- * one, the option's schema must account for every byte, and the caller learns of the id. */
+ * one, the option's schema must account for every byte, and serves only one id. */
 static BfStatus
 writer_for_only_schema(BfiSource *s, const BfValueSchema **out, BfError *err)
 {
 	const BfValueSchema *given = s->writers->schema;
+	_Atomic int64_t *assumed = s->seen != NULL ? &s->seen->ids[s->spec->is_key] : NULL;
+	int64_t other = assumed != NULL ? atomic_load(assumed) : s->id;
 
 	*out = NULL;
 	if (s->spec->registry != NULL)
-		BF_TRY(bf_registry_try_schema(s->spec->registry, s->id, out, err));
+		BF_TRY(bf_registry_schema(s->spec->registry, s->id, out, err));
 	if (*out != NULL && (*out)->avro.schema->type == BF_AVRO_RECORD &&
 		bf_avro_record_for(&given->avro, (*out)->avro.schema) != NULL)
 		return BF_OK;
 	*out = given;
 	s->is_assumed = true;
-	if (s->seen != NULL)
-		s->seen->assumed_id(s->seen, s->spec->is_key, s->id);
-	return BF_OK;
+	if ((other < 0 && atomic_compare_exchange_strong(assumed, &other, s->id)) || other == s->id)
+		return BF_OK;
+	bf_error(err, BF_ERR_VALUE,
+			 "records have the schema ids %lld and %lld, but option \"%s_schema\" has one schema",
+			 (long long) other, (long long) s->id, s->word);
+	return bfi_hinted(err, "Give one schema for each id, as {\"1\": ..., \"2\": ...}, or confirm "
+						   "one for all as {\"*\": ...}.");
 }
 
 /* *out = NULL: there is none of the record's id. */
@@ -320,7 +326,10 @@ open_record(BfiSource *s, BfView value, bool *has_row, BfError *err)
 		BF_TRY(as_json(s, &value, err));
 	if (s->spec->mends_text)
 		BF_TRY(bfi_mend_text(s->of_batch, format != BF_VALUES_TEXT, &value, err));
-	BF_DATA(err, is_utf8(value), -1, "the %s has bytes that are no text in UTF-8", s->word);
+	if (s->spec->nulls_text)
+		s->has_bad_text = !is_utf8(value) || memchr(value.ptr, '\\', value.len) != NULL;
+	else if (!is_utf8(value))
+		BF_FAIL(err, BF_ERR_CORRUPT, "the %s has bytes that are no text in UTF-8", s->word);
 	s->text = value;
 	if (s->rows != BF_VALUE_ROWS_LINES)
 		return format == BF_VALUES_TEXT ? BF_OK : parse_whole(s, value, has_row, err);
@@ -366,7 +375,7 @@ bfi_source_begin(BfiSource *s, BfView bytes, bool *has_row, BfError *err)
 	bf_arena_reset(s->of_record);
 	s->document.types->len = 0;
 	s->id = BFI_ONLY_SCHEMA;
-	s->is_assumed = false;
+	s->is_assumed = s->has_bad_text = false;
 	s->text = s->rest = (BfView){NULL, 0};
 	s->top = s->payload = s->next = s->end = NULL;
 	*has_row = true;

@@ -1,30 +1,23 @@
 /*
- * read/value/survey.c: finds the members of records that no column reads; see BfValueSurvey.
+ * read/value/survey.c: compares the members of a row with the names that the columns read; see
+ * internal.h.
  *
- * Most records of a topic have the same members. So the names of a row are hashed, and compared
- * with the columns only if no recent row had the same hash.
+ *   - A column's former name is read where a record still has it.
+ *   - An unread member is reported (BfValueSurvey). In a change event it is a column that the table
+ *     lacks, and stops the feed.
+ *   - An absent member is doubtful if an unread one may be it under another name.
+ *   - A field of the log is doubtful if an unread member has its name.
+ *
+ * Most records of a topic have the same members. So the names of a row are hashed, and searched for
+ * unread ones only if no recent row had the same hash.
  */
 #include "read/value/internal.h"
 
 #include "base/ascii.h"
 #include "base/map.h"
 
-BfStatus
-bfi_survey_init(BfArena *a, const BfValueSpec *spec, const BfValueSurvey *to, BfiSurvey *s,
-				BfError *err)
-{
-	*s = (BfiSurvey){.to = to};
-	BF_NEW(a, s->paths, spec->schema.n_fields, err);
-	for (int32_t f = spec->reason_field + 1; f < spec->schema.n_fields - (spec->changes != NULL);
-		 f++)
-	{
-		if (spec->members[f].of_key)
-			continue;
-		BF_TRY(bfi_path_parse(a, spec->members[f].path, &s->paths[s->n_paths], err));
-		s->reads_all |= s->paths[s->n_paths++].n_steps == 0;
-	}
-	return BF_OK;
-}
+#define LISTED_BYTES_MAX 160
+#define TIME_DIGITS 13
 
 static bool
 is_named(const char *name, BfView member)
@@ -33,12 +26,106 @@ is_named(const char *name, BfView member)
 		   bf_ascii_same_bytes(name, (const char *) member.ptr, member.len);
 }
 
+static BfView
+view_of(const char *name)
+{
+	return (BfView){(const uint8_t *) name, (uint32_t) strlen(name)};
+}
+
+static bool
+is_separator(int c)
+{
+	return c == '_' || c == '-' || c == ' ';
+}
+
+bool
+bfi_names_are_alike(const char *name, BfView member)
+{
+	const uint8_t *p = member.ptr;
+	const uint8_t *end = p + member.len;
+
+	for (;; name++, p++)
+	{
+		while (is_separator(*name))
+			name++;
+		while (p < end && is_separator(*p))
+			p++;
+		if (*name == '\0' || p == end || bf_ascii_lower((uint8_t) *name) != bf_ascii_lower(*p))
+			return *name == '\0' && p == end;
+	}
+}
+
+/* ---- the columns ---- */
+
+static bool
+reads_whole_row(const BfiPath *p)
+{
+	const char *last = p->steps;
+
+	for (int32_t i = 1; i < p->n_steps; i++)
+		last += strlen(last) + 1;
+	return p->n_steps == 0 || strcmp(last, "after") == 0;
+}
+
+BfStatus
+bfi_survey_init(BfArena *a, const BfValueSpec *spec, const BfValueSurvey *to, BfiSurvey *s,
+				BfError *err)
+{
+	*s = (BfiSurvey){.spec = spec, .to = to};
+	BF_NEW(a, s->own, spec->schema.n_fields, err);
+	BF_NEW(a, s->paths, spec->schema.n_fields, err);
+	for (int32_t f = spec->reason_field + 1; f < spec->schema.n_fields; f++)
+	{
+		const BfValueMember *m = &spec->members[f];
+
+		if (m->path == NULL)
+			continue;
+		BF_TRY(bfi_path_parse(a, m->path, &s->own[f], err));
+		s->paths[f] = s->own[f];
+		s->reads_all |= !m->of_key && reads_whole_row(&s->own[f]);
+		s->has_former_names |= m->former_names != NULL;
+	}
+	return BF_OK;
+}
+
+void
+bfi_survey_time(BfiSurvey *s, const BfiSource *value, int64_t record_ms)
+{
+	const BfJsonNode *event = value->top != NULL ? bfi_source_content(value) : NULL;
+	const BfJsonNode *time = bfi_json_member(bfi_json_member(event, "source"), "ts_ms");
+
+	if (time == NULL ||
+		bf_ascii_number(time->text.ptr, time->text.len, INT64_MAX, &s->time_ms) != time->text.len)
+		s->time_ms = record_ms;
+}
+
+/* A time in milliseconds behind an ignored name is that of the last row which may have it. */
+static bool
+has_passed(const BfiSurvey *s, const char *item)
+{
+	int64_t until_ms;
+
+	return item != NULL && strlen(item) == TIME_DIGITS &&
+		   bf_ascii_number((const uint8_t *) item, TIME_DIGITS, INT64_MAX, &until_ms) ==
+			   TIME_DIGITS &&
+		   s->time_ms > until_ms;
+}
+
+static bool
+is_ignored(const BfiSurvey *s, BfView member)
+{
+	for (char *const *name = s->spec->ignored_members; name != NULL && *name != NULL; name++)
+		if (is_named(*name, member) && !has_passed(s, name[1]))
+			return true;
+	return false;
+}
+
 /* Any step of a path counts, because a path may lead through an envelope. Kafka Connect's own
  * members begin with two underscores. */
 static bool
 is_read(const BfiSurvey *s, BfView member)
 {
-	for (const BfiPath *p = s->paths; p < s->paths + s->n_paths; p++)
+	for (const BfiPath *p = s->paths; p < s->paths + s->spec->schema.n_fields; p++)
 	{
 		const char *step = p->steps;
 
@@ -48,26 +135,170 @@ is_read(const BfiSurvey *s, BfView member)
 		if (is_named(p->name, member))
 			return true;
 	}
-	return member.len >= 2 && member.ptr[0] == '_' && member.ptr[1] == '_';
+	return is_ignored(s, member) ||
+		   (member.len >= 2 && member.ptr[0] == '_' && member.ptr[1] == '_');
+}
+
+/* ---- a row ---- */
+
+/* NULL: it has no members, or is an event without a row. */
+static const BfJsonNode *
+row_of(const BfiSource *value)
+{
+	const BfJsonNode *row;
+
+	if (value->top == NULL)
+		return NULL;
+	row = value->changed != NULL ? value->changed : bfi_source_content(value);
+	if (row->kind != BF_JSON_OBJECT ||
+		(value->changed == NULL && bfi_json_member(row, "op") != NULL &&
+		 (bfi_json_member(row, "source") != NULL || bfi_json_member(row, "after") != NULL)))
+		return NULL;
+	return row;
+}
+
+bool
+bfi_member_of_row(const BfiSource *value, BfiPlace p)
+{
+	const BfJsonNode *row = row_of(value);
+
+	return row != NULL && p.node > row && p.node < row + row->n_nodes;
+}
+
+/* A column that was dropped may have left its name to this one, and then its member is ignored. */
+static char *
+former_name_in(const BfiSurvey *s, int32_t f, const BfJsonNode *row)
+{
+	char *const *name = s->spec->members[f].former_names;
+
+	if (name == NULL ||
+		(bfi_json_member(row, s->own[f].steps) != NULL && !is_ignored(s, view_of(s->own[f].steps))))
+		return NULL;
+	while (*name != NULL && bfi_json_member(row, *name) == NULL)
+		name++;
+	return *name;
+}
+
+void
+bfi_survey_names(BfiSurvey *s, const BfiSource *value)
+{
+	const BfJsonNode *row = row_of(value);
+
+	for (int32_t f = 0; f < s->spec->schema.n_fields; f++)
+	{
+		char *former = former_name_in(s, f, row);
+
+		s->paths[f] = former != NULL ? (BfiPath){.n_steps = 1, .steps = former} : s->own[f];
+	}
+}
+
+bool
+bfi_survey_is_taken(const BfiSurvey *s, int32_t field)
+{
+	if (!s->spec->members[field].is_named || s->paths[field].steps != s->own[field].steps)
+		return false;
+	for (int32_t f = 0; f < s->spec->schema.n_fields; f++)
+		if (f != field && s->paths[f].steps != s->own[f].steps &&
+			bf_ascii_same(s->paths[f].steps, s->own[field].steps))
+			return true;
+	return false;
+}
+
+/* Fails if the row has unread members, and names the first few. */
+static BfStatus
+refuse_unread(const BfiSurvey *s, BfiSource *value, const BfJsonNode *row, const char *situation,
+			  const char *hint, BfError *err)
+{
+	char names[LISTED_BYTES_MAX + BFI_QUOTE_BYTES + 1];
+	size_t n = 0;
+
+	for (const BfJsonNode *m = row + 1; m < row + row->n_nodes && n < LISTED_BYTES_MAX;
+		 m += m->n_nodes)
+	{
+		if (is_read(s, m->name))
+			continue;
+		if (n > 0)
+			names[n++] = ',';
+		bfi_quote(m->name, names + n);
+		n += strlen(names + n);
+	}
+	if (n == 0)
+		return BF_OK;
+	bf_error(err, BF_ERR_CORRUPT, "%s that no column reads:%s", situation, names);
+	return bfi_misfit(value, hint, err);
 }
 
 BfStatus
-bfi_survey_row(BfiSurvey *s, const BfiSource *value, BfError *err)
+bfi_survey_row(BfiSurvey *s, BfiSource *value, BfError *err)
 {
-	const BfJsonNode *row = value->changed != NULL ? value->changed : bfi_source_content(value);
+	const BfJsonNode *row = s->reads_all ? NULL : row_of(value);
 	uint64_t shape = 0;
 
-	if (s->reads_all || value->top == NULL || row->kind != BF_JSON_OBJECT ||
-		(value->changed == NULL && bfi_json_member(row, "op") != NULL &&
-		 bfi_json_member(row, "source") != NULL))
+	if (row == NULL)
 		return BF_OK;
 	for (const BfJsonNode *m = row + 1; m < row + row->n_nodes; m += m->n_nodes)
 		shape = bf_hash(shape, m->name.ptr, m->name.len);
+	for (char *const *item = s->spec->ignored_members; item != NULL && *item != NULL; item++)
+		shape += has_passed(s, *item);
 	if (s->shapes[shape % BFI_SURVEY_SHAPES] == shape)
 		return BF_OK;
+	if (s->spec->envelope != BF_ENVELOPE_NONE)
+		BF_TRY(refuse_unread(s, value, row, "the change event has members",
+							 "Add or rename the columns of the lake table as in its source, or "
+							 "list the members in option \"ignored_members\".",
+							 err));
 	s->shapes[shape % BFI_SURVEY_SHAPES] = shape;
-	for (const BfJsonNode *m = row + 1; m < row + row->n_nodes; m += m->n_nodes)
+	for (const BfJsonNode *m = row + 1; s->to->arg != NULL && m < row + row->n_nodes;
+		 m += m->n_nodes)
 		if (!is_read(s, m->name))
 			BF_TRY(s->to->unread(s->to->arg, m->name, err));
 	return BF_OK;
+}
+
+/* Records of one schema all have the same members, so there a new one can replace another. */
+BfStatus
+bfi_survey_absent(const BfiSurvey *s, const BfiMemberColumn *c, BfError *err)
+{
+	BfiSource *value = c->source;
+	const BfJsonNode *row = c->member->is_named ? row_of(value) : NULL;
+	char name[BFI_QUOTE_BYTES];
+
+	if (row == NULL)
+		return BF_OK;
+	for (const BfJsonNode *m = row + 1; m < row + row->n_nodes; m += m->n_nodes)
+		if (bfi_names_are_alike(c->path.steps, m->name) && !is_read(s, m->name))
+		{
+			bfi_quote(m->name, name);
+			bf_error(err, BF_ERR_CORRUPT, "the record has no member of this name, but one called%s",
+					 name);
+			return bfi_hinted(err, "Name the member in the column option \"member\".");
+		}
+	if (!s->spec->is_feed || s->reads_all || s->spec->envelope != BF_ENVELOPE_NONE ||
+		bfi_type_of((BfiPlace){&value->document, row}) == NULL)
+		return BF_OK;
+	return refuse_unread(s, value, row, "the record's schema lacks this member, and has others",
+						 "If the member was renamed, rename the column. Otherwise list the others "
+						 "in option \"ignored_members\".",
+						 err);
+}
+
+/* Producers often repeat the record's key in its value. */
+BfStatus
+bfi_survey_hidden(const BfiSurvey *s, const BfiSource *value, int32_t field, BfView key,
+				  BfError *err)
+{
+	const char *name = s->spec->schema.fields[field].name;
+	const bool is_kept = s->reads_all && s->spec->members[field].path == NULL;
+	const BfJsonNode *m = is_kept ? NULL : bfi_json_member(row_of(value), name);
+	const uint32_t quote = m != NULL && m->kind == BF_JSON_STRING;
+
+	if (m == NULL || is_read(s, m->name) ||
+		(strcmp(name, "key") == 0 && key.ptr != NULL && key.len == m->text.len - 2 * quote &&
+		 memcmp(key.ptr, m->text.ptr + quote, key.len) == 0))
+		return BF_OK;
+	bf_error(err, BF_ERR_CORRUPT,
+			 "the record has its own %s, and its value has a member of that name", name);
+	err->hint = "Give the column's name to its option \"member\" to read the member, or to its "
+				"option \"column_name\" to read the record's own field.";
+	return bf_error_column(err, name);
 }

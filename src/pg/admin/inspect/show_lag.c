@@ -251,13 +251,22 @@ see_difference(void *arg)
 	Seen *s = arg;
 	BifangLakeTable row;
 
-	if (s->options->verify_interval == 0 ||
-		!bifang_catalog_lookup(s->options, GetActiveSnapshot(), &row) ||
-		bifang_all_feeds_of(s->options->relid, false) == NIL)
+	if (!bifang_catalog_lookup(s->options, GetActiveSnapshot(), &row))
 		return;
 	bifang_foreach (const BifangFeedState, state, bifang_feed_states(row.id, GetActiveSnapshot()))
-		if (state->difference != NULL)
+	{
+		const int64 n_skipped = bifang_feed_mark_parse(state->offsets, state->topic).past.n_skipped;
+
+		if (state->difference != NULL && s->options->verify_interval != 0)
 			s->problem = text_for_owner(s->options->relid, state->difference);
+		else if (n_skipped >= BIFANG_SKIPPED_ALERT)
+			s->problem =
+				text_for_owner(s->options->relid, psprintf("topic \"%s\" has had " INT64_FORMAT
+														   " bad records since its last row",
+														   state->topic, n_skipped));
+	}
+	if (s->problem != NULL && bifang_all_feeds_of(s->options->relid, false) == NIL)
+		s->problem = NULL;
 }
 
 static void

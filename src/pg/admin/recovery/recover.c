@@ -518,35 +518,42 @@ write_rows(Recovery *r, Finding *f)
 	CommandCounterIncrement();
 }
 
-/* Unless the catalog took leave, the offsets in the metadata are those of the last commit. */
-static void
-warn_of_later_records(const Recovery *r, const Finding *f)
+static bool
+has_unflushed_rows(const Finding *f)
 {
-	const BfIceProperties *properties =
-		&bifang_lake_table(CurrentMemoryContext, r->store, f->row.metadata_location)
-			 ->metadata->properties;
-	const char *prefix = bifang_feed_property("");
-	bool is_fed = false;
-	int64 later = 0;
-
-	for (int32 i = 0; i < properties->n; i++)
-		is_fed |= strncmp(properties->keys[i], prefix, strlen(prefix)) == 0;
-	bifang_foreach (const BifangLedger, l, is_fed ? f->ledgers : NIL)
+	bifang_foreach (const BifangLedger, l, f->ledgers)
 	{
 		const BfRangeSet *covered = bf_coverage_of(&f->plan->covered, l->id);
-		const int64 last = covered->n > 0 ? covered->ranges[covered->n - 1].last : -1;
 
-		later += Max(l->files_entry - 1 - last, 0);
+		if (l->files_entry - 1 > (covered->n > 0 ? covered->ranges[covered->n - 1].last : -1))
+			return true;
 	}
-	if (later > 0)
-		ereport(WARNING,
-				(errmsg("lake table %s.%s has rows that are newer than the offsets of its topics",
-						f->row.ns, f->row.name),
-				 errdetail_plural("A new feed can ingest %lld row again.",
-								  "A new feed can ingest %lld rows again.", (unsigned long) later,
-								  (long long) later),
-				 errhint("Unless the table has a key, delete the rows that came after its last "
-						 "flush, or skip their records with bifang.seek_feed().")));
+	return false;
+}
+
+/* Unless the catalog took leave, the offsets in the metadata are those of the last commit. */
+static void
+outdate_offsets(const Recovery *r, const Finding *f)
+{
+	const BfIceTable *t =
+		bifang_lake_table(CurrentMemoryContext, r->store, f->row.metadata_location);
+	const BfIceProperties *properties = &t->metadata->properties;
+	const char *prefix = bifang_feed_property("");
+
+	for (int32 i = 0; i < properties->n; i++)
+	{
+		BifangFeedState state;
+		BifangFeedMark mark;
+
+		if (strncmp(properties->keys[i], prefix, strlen(prefix)) != 0)
+			continue;
+		state =
+			bifang_feed_state(f->row.id, bifang_shown(properties->keys[i] + strlen(prefix)), NULL);
+		mark = bifang_feed_mark_in(&state, t);
+		mark.past.is_outdated = true;
+		state.offsets = bifang_feed_mark_text(&mark);
+		bifang_feed_state_store(&state);
+	}
 }
 
 static void
@@ -614,8 +621,9 @@ recover_table(Recovery *r, const char *dir, const BifangMark *mark)
 		if (f.problem == NULL)
 		{
 			write_rows(r, &f);
-			if (strcmp(strrchr(f.row.metadata_location, '/') + 1, mark->metadata) != 0)
-				warn_of_later_records(r, &f);
+			if (strcmp(strrchr(f.row.metadata_location, '/') + 1, mark->metadata) != 0 &&
+				has_unflushed_rows(&f))
+				outdate_offsets(r, &f);
 		}
 	}
 	put_row(r, &f);

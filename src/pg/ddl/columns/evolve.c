@@ -30,6 +30,7 @@
 #include "pg/catalog/consumers.h"
 #include "pg/catalog/key/key.h"
 #include "pg/ddl/columns/constraints.h"
+#include "pg/ddl/columns/feed_columns.h"
 #include "pg/ddl/columns/retype.h"
 #include "pg/ddl/columns/rewrite.h"
 #include "pg/ddl/tables/comments.h"
@@ -595,6 +596,8 @@ change_table(const Node *command, BifangNotedColumns *before)
 	List *respelled;
 	Alteration a;
 
+	if (IsA(command, AlterTableStmt))
+		bifang_feed_columns_follow(stmt, before->relid, before->n);
 	if (rewrite != NULL)
 	{
 		v = new_values(stmt, before, NULL);

@@ -21,6 +21,7 @@
 #include "pg/catalog/work/warnings.h"
 #include "pg/convert/out.h"
 #include "pg/ddl/columns/alter_locally.h"
+#include "pg/ddl/columns/feed_columns.h"
 #include "pg/ddl/columns/follow_type.h"
 #include "pg/ddl/columns/noted.h"
 #include "pg/ddl/options/table_options.h"
@@ -351,7 +352,7 @@ rename_columns(Following *f)
 			set_column_option(c, "column_name", bifang_shown(c->field->name));
 		if (c->old == NULL || strcmp(name, bifang_import_field_name(f->before, c->old, NIL)) != 0)
 			continue;
-		bifang_feeds_check_rename(f->relid, name);
+		bifang_feed_columns_rename(f->relid, name);
 		if (bf_schema_find_name(f->after, c->old->name) >= 0)
 			bifang_rename_locally(f->relid, c->att->attnum, NULL);
 		renamed = lappend(renamed, c);

@@ -12,7 +12,7 @@
 #include "utils/memutils.h"
 #include "utils/rel.h"
 
-#include "pg/catalog/feeds.h"
+#include "pg/ddl/columns/feed_columns.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/ddl/tables/restore.h"
 #include "pg/server/columns.h"
@@ -182,7 +182,7 @@ bifang_columns_note(const Node *command)
 		return NIL;
 	relids = relation->inh ? find_all_inheritors(relid, lock, NULL) : list_make1_oid(relid);
 	bifang_foreach_oid (member, IsA(command, RenameStmt) ? relids : NIL)
-		bifang_feeds_check_rename(member, ((const RenameStmt *) command)->subname);
+		bifang_feed_columns_rename(member, ((const RenameStmt *) command)->subname);
 	old = MemoryContextSwitchTo(transaction_context());
 	b = palloc0(sizeof *b);
 	b->command = command;

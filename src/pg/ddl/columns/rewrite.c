@@ -128,7 +128,7 @@ check_unchanged(Oid relid, bool is_unchanged)
 }
 
 /* An outside catalog would get the schema and the rows in separate commits, after ours, when a
- * conflict could no longer undo the command. A feed or mirror has rows that the table does not
+ * conflict could no longer undo the command. A mirror has rows that the table does not
  * store yet, and would go on with old values. */
 static void
 lock_alone(Oid relid)
@@ -147,13 +147,12 @@ lock_alone(Oid relid)
 					 "drop the old column. Or copy the rows with CREATE TABLE ... AS.")));
 	bifang_table_lock(&o, BIFANG_TABLE_DROP, &row);
 	bifang_foreach_oid (member, bifang_bound_tables(&row))
-		if (bifang_is_mirror(member) || bifang_feeds_of(member, true) != NIL)
+		if (bifang_is_mirror(member))
 			ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 							errmsg("cannot write the rows of foreign table \"%s\" again",
 								   get_rel_name(relid)),
-							errdetail("The table follows a topic or a mirror's source."),
-							errhint("Change the source, or compute the column in a view. A table "
-									"that bifang.create_feed() fills has no such limit.")));
+							errdetail("The table follows a mirror's source."),
+							errhint("Change the source, or compute the column in a view.")));
 	(void) bifang_table_begin_work(relid, "ALTER FOREIGN TABLE");
 }
 

@@ -672,6 +672,25 @@ bifang_delta_delete(BifangDelta *d, BifangDeltaSource source, TupleTableSlot *ke
 	end_change(d, caller);
 }
 
+/* The entry becomes an update that leaves all of the table's columns unchanged. */
+void
+bifang_delta_revert(BifangDelta *d, BifangDeltaSource source, TupleTableSlot *key)
+{
+	MemoryContext caller;
+	BifangDeltaEntry *e;
+	Bitmapset *all;
+
+	leave_journal(d);
+	caller = begin_row(d);
+	all = bms_add_range(NULL, 1, RelationGetNumberOfAttributes(d->spec.table));
+	bifang_row_key_of(&d->keys, key, d->key);
+	e = find_entry(d, d->key);
+	e = e != NULL ? e : add_entry(d, d->key);
+	e->source = source;
+	store_row(d, e, key, (Lack){all, PG_INT64_MIN, all});
+	end_change(d, caller);
+}
+
 void
 bifang_delta_truncate(BifangDelta *d)
 {

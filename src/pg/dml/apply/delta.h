@@ -55,6 +55,8 @@ extern BifangDelta *bifang_delta_new(const BifangDeltaSpec *spec);
 extern void bifang_delta_put(BifangDelta *d, BifangDeltaSource source, TupleTableSlot *row,
 							 const Bitmapset *unchanged, TupleTableSlot *old_key);
 extern void bifang_delta_delete(BifangDelta *d, BifangDeltaSource source, TupleTableSlot *key);
+/* Takes back all changes of a key. Another change of that key must follow. */
+extern void bifang_delta_revert(BifangDelta *d, BifangDeltaSource source, TupleTableSlot *key);
 extern void bifang_delta_truncate(BifangDelta *d);
 
 /*

@@ -4,12 +4,16 @@
 #include "pg/dml/apply/events.h"
 
 #include "access/table.h"
+#include "catalog/pg_type.h"
 #include "miscadmin.h"
 #include "utils/acl.h"
+#include "utils/date.h"
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
+#include "utils/timestamp.h"
 
 #include "read/value/event_pass.h"
+#include "pg/dml/apply/key_changes.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/scan/read/kind.h"
 #include "pg/scan/source/log_tables.h"
@@ -23,6 +27,11 @@ typedef struct Pass
 	bool met_truncate; /* a truncate in a topic with several partitions needs another pass */
 	TupleTableSlot *old_key;
 	BfEventPass seen;
+	bool has_key; /* the table has */
+	BifangExpiry expiry;
+	bool reaches_back;			   /* it reads from the time of that truncate */
+	bool collects;				   /* it only serves `key_changes` */
+	BifangKeyChanges *key_changes; /* NULL: no half of one was read */
 } Pass;
 
 /* The change that the scan has just read. */
@@ -31,6 +40,7 @@ typedef struct Change
 	BfEvent event;
 	int32 partition;
 	const char *lacking;
+	BfView key; /* of a record without a row */
 } Change;
 
 bool
@@ -58,7 +68,7 @@ bifang_events_columns(Relation feed, Relation table)
 bool
 bifang_events_need_rows(const BifangOptions *feed)
 {
-	return feed->bad_records == BF_BAD_ERROR && feed->bad_members != BF_BAD_MEMBER_NULL;
+	return feed->bad_members != BF_BAD_MEMBER_NULL;
 }
 
 /* The key is shown only to a role that may read the feed itself. */
@@ -69,7 +79,7 @@ bifang_events_lack_row(const BifangOptions *feed, const char *key)
 
 	ereport(
 		stops ? ERROR : WARNING,
-		(errcode(ERRCODE_DATA_EXCEPTION),
+		(errcode(BIFANG_ERRCODE_LACKS_VALUE),
 		 errmsg("a change event of topic \"%s\" lacks a large value, and the table has no row to "
 				"take it from",
 				feed->topic),
@@ -116,12 +126,14 @@ current_change(BifangScan *s)
 {
 	int32 n;
 	const BifangColumn *columns = bifang_scan_columns(s, &n);
-	const char *bytes =
-		VARDATA_ANY(DatumGetPointer(columns[n - 1].values[bifang_scan_slice(s)->row]));
+	const Pointer value = DatumGetPointer(columns[n - 1].values[bifang_scan_slice(s)->row]);
+	const char *bytes = VARDATA_ANY(value);
 	Change c = {.partition = bifang_scan_unit(s)->source->partition,
 				.lacking = bytes + sizeof c.event};
 
 	memcpy(&c.event, bytes, sizeof c.event);
+	c.key = (BfView){(const uint8 *) bytes + VARSIZE_ANY_EXHDR(value) - c.event.key_bytes,
+					 c.event.key_bytes};
 	return c;
 }
 
@@ -148,67 +160,160 @@ load_row(const Pass *p, const char *lacking)
 	return unchanged;
 }
 
-/* ---- tombstones ---- */
+/* ---- doubts ---- */
 
 static void
-warn_of_tombstones(const BifangEvents *e)
+refuse_tombstone(const BifangEvents *e, const Change *c)
 {
-	ereport(
-		WARNING,
-		(errmsg("tombstones of topic \"%s\" were ignored, because the keys of its records are "
-				"not the primary key of \"%s\"",
-				e->feed->topic, RelationGetRelationName(e->table)),
-		 errdetail("The rows that they were meant to delete are still there."),
-		 errhint("Set option \"key\" to the format of the keys, or give the table a primary key "
-				 "whose columns read the record's key.")));
+	static const char reason[] = "the key of the tombstone may not be the primary key";
+
+	if (e->feed->bad_records == BF_BAD_ERROR)
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_DATA_EXCEPTION),
+			 errmsg("\"%s-%d\": bad record at offset " INT64_FORMAT ": %s", e->feed->topic,
+					c->partition, (int64) c->event.entry, reason),
+			 errdetail("It cannot be read, or the keys of earlier records were not those of "
+					   "their rows."),
+			 errhint("Set option \"key\" to the format of the keys, or give the table a primary "
+					 "key whose columns read the record's key. Option \"bad_records\" can skip "
+					 "the record.")));
+	if (e->keep_bad != NULL)
+		e->keep_bad(e->arg, c->partition,
+					&(BfBadRecord){c->event.entry, c->key, .reason = reason, .skipped = true});
+}
+
+static void
+refuse_snapshot(const BifangEvents *e, const Change *c)
+{
+	ereport(ERROR,
+			(errcode(ERRCODE_DATA_EXCEPTION),
+			 errmsg("\"%s-%d\": another snapshot of the source begins at offset " INT64_FORMAT,
+					e->feed->topic, c->partition, (int64) c->event.entry),
+			 errdetail("The topic may lack the deletes that came before it."),
+			 errhint("Set option \"snapshots\" of \"%s\" to 'replace' if a snapshot has all rows "
+					 "of the table, or else to 'merge'.",
+					 get_rel_name(e->feed->relid))));
 }
 
 /* ---- changes ---- */
 
-static void
-take_truncate(Pass *p, int32 partition, const BfEvent *change)
+static bool
+has_one_partition(const Pass *p)
 {
-	bifang_delta_truncate(p->e->delta);
-	if (bifang_scan_worklist(p->scan)->pins->n_sources == 1)
+	return bifang_scan_worklist(p->scan)->pins->n_sources == 1;
+}
+
+static void
+take_truncate(Pass *p, int32 partition, BfEventOrder order, int64 last_offset)
+{
+	if (p->collects)
+		bifang_key_changes_discard(p->key_changes);
+	else
+		bifang_delta_truncate(p->e->delta);
+	if (has_one_partition(p))
 		return;
-	p->e->past.truncate = (BifangFeedTruncate){true, partition, change->order};
-	p->seen.truncate_offset = change->entry;
+	p->e->past.truncate = (BifangFeedTruncate){true, partition, order};
+	p->seen.truncate_offset = last_offset;
 	p->met_truncate = true;
 }
 
+/* A transaction that was open during a snapshot has changes before the snapshot's LSN. */
 static void
-apply_change(Pass *p, const Change *c)
+take_snapshot(Pass *p, const Change *c, BfEventVerdict verdict)
 {
-	BifangDeltaSource source = {p->e->origin, c->partition, c->event.order.timestamp_ms};
-	Bitmapset *unchanged = load_row(p, c->lacking);
-	bool has_old_key = bf_event_follows_old_key(&p->seen, c->partition, &c->event);
+	const BfEventOrder order = {c->event.order.timestamp_ms, -1, c->event.order.event_ns};
+	const bool is_new = verdict == BF_VERDICT_NEW_SNAPSHOT;
 
-	p->e->n_rows += c->event.kind == BF_EVENT_ROW;
-	if (c->event.kind == BF_EVENT_OLD_KEY)
-		ExecCopySlot(p->old_key, p->row);
-	else if (c->event.kind == BF_EVENT_ROW)
-		bifang_delta_put(p->e->delta, source, p->row, unchanged, has_old_key ? p->old_key : NULL);
-	else
-		bifang_delta_delete(p->e->delta, source, p->row);
-	bms_free(unchanged);
+	if (p->e->feed->snapshots == BF_SNAPSHOTS_ERROR && is_new)
+		refuse_snapshot(p->e, c);
+	if (p->e->feed->snapshots == BF_SNAPSHOTS_REPLACE &&
+		(c->event.snapshot == BF_SNAPSHOT_FIRST || (is_new && has_one_partition(p))))
+		take_truncate(p, c->partition, order, c->event.entry - 1);
 }
 
-/* The first pass has found the last truncate, so the second one takes no other. */
+static bool
+is_expired(const Pass *p, const Bitmapset *unchanged)
+{
+	const BifangExpiry *x = &p->expiry;
+
+	if (x->attnum == 0 || p->row->tts_isnull[x->attnum - 1] || bms_is_member(x->attnum, unchanged))
+		return false;
+	return x->type == DATEOID
+			   ? DatumGetDateADT(p->row->tts_values[x->attnum - 1]) < DatumGetDateADT(x->before)
+			   : DatumGetTimestamp(p->row->tts_values[x->attnum - 1]) <
+					 DatumGetTimestamp(x->before);
+}
+
+/* The old key of a second half has a delete of its own. */
+static void
+put_change(Pass *p, const BifangEventRow *c)
+{
+	const BifangDeltaSource source = {p->e->origin, c->partition, c->event.order.timestamp_ms,
+									  c->event.order.event_ns};
+	TupleTableSlot *old_key = c->event.half == BF_EVENT_WHOLE ? c->old_key : NULL;
+
+	if (c->event.kind == BF_EVENT_ROW)
+		bifang_delta_put(p->e->delta, source, c->row, c->unchanged, old_key);
+	else if (p->has_key)
+		bifang_delta_delete(p->e->delta, source, c->row);
+	if (c->event.kind != BF_EVENT_ROW && old_key != NULL)
+		bifang_delta_delete(p->e->delta, source, old_key);
+}
+
+static void
+apply_change(Pass *p, const Change *read)
+{
+	BifangEventRow c = {read->event, read->partition, p->row, NULL, load_row(p, read->lacking)};
+
+	if (c.event.kind == BF_EVENT_OLD_KEY)
+	{
+		ExecCopySlot(p->old_key, p->row);
+		return;
+	}
+	if (bf_event_follows_old_key(&p->seen, c.partition, &c.event))
+	{
+		c.old_key = p->old_key;
+		c.event.half = p->seen.last.half;
+	}
+	if (c.event.half != BF_EVENT_WHOLE && p->key_changes == NULL)
+		p->key_changes = bifang_key_changes_new(p->e->table, p->e->desc);
+	if (c.event.half != BF_EVENT_WHOLE && !p->collects)
+		bifang_key_changes_note(p->key_changes, &c);
+	if (c.event.kind == BF_EVENT_ROW && is_expired(p, c.unchanged))
+	{
+		c.event.kind = BF_EVENT_DELETE;
+		c.old_key = c.event.half == BF_EVENT_WHOLE ? c.old_key : NULL;
+		c.event.half = BF_EVENT_WHOLE;
+	}
+	p->e->n_rows += c.event.kind == BF_EVENT_ROW && !p->collects;
+	if (p->collects)
+		bifang_key_changes_collect(p->key_changes, &c);
+	else
+		put_change(p, &c);
+	bms_free(c.unchanged);
+}
+
+/* A pass that reaches back has the last truncate already, and takes no other. */
 static bool
 take_change(Pass *p)
 {
-	Change c = current_change(p->scan);
-	BfEventKind kind = c.event.kind;
-	BfEventTrust *trust = bifang_feed_trust(&p->e->past, c.partition);
-	bool counts = !bf_event_ignores_tombstone(&p->seen, trust, c.partition, &c.event) &&
-				  kind != BF_EVENT_NONE;
+	BifangEvents *e = p->e;
+	const Change c = current_change(p->scan);
+	const BfEventKind kind = c.event.kind;
+	const BfEventVerdict verdict =
+		bf_event_judge(bifang_feed_trust(&e->past, c.partition), e->feed->envelope, &c.event);
+	bool counts = verdict == BF_VERDICT_APPLY || verdict == BF_VERDICT_NEW_SNAPSHOT;
 
-	p->e->n_changes += !p->e->rereading && counts && kind != BF_EVENT_OLD_KEY;
-	counts =
-		counts && !bf_event_is_truncated(&p->seen, &p->e->past.truncate, c.partition, &c.event);
-	if (counts && kind == BF_EVENT_TRUNCATE && !p->e->rereading)
-		take_truncate(p, c.partition, &c.event);
-	else if (counts && bf_event_has_key(kind) && !p->met_truncate)
+	if (verdict == BF_VERDICT_BAD_TOMBSTONE && !e->rereading)
+		refuse_tombstone(e, &c);
+	e->n_changes += !e->rereading && counts && kind != BF_EVENT_OLD_KEY;
+	counts = counts && !bf_event_is_truncated(&p->seen, &e->past.truncate, c.partition, &c.event);
+	if (counts && kind == BF_EVENT_TRUNCATE && !p->reaches_back)
+		take_truncate(p, c.partition, c.event.order, c.event.entry);
+	if (counts && c.event.snapshot != BF_SNAPSHOT_NONE && !p->reaches_back)
+		take_snapshot(p, &c, verdict);
+	if (counts && bf_event_has_key(kind) && !p->met_truncate)
 		apply_change(p, &c);
 	p->seen.last_partition = c.partition;
 	p->seen.last = c.event;
@@ -246,7 +351,7 @@ read_pass(Pass *p)
 	BifangScan *scan = p->scan = open_scan(e, e->feed);
 	BifangWorklist *w = bifang_scan_worklist(scan);
 
-	if (e->rereading)
+	if (p->reaches_back)
 		w->kind->feed->reach_back(
 			w, bifang_scan_options(scan),
 			Max(e->past.truncate.order.timestamp_ms - BF_EVENT_DISORDER_MS, 0));
@@ -263,28 +368,47 @@ new_slot(const BifangEvents *e)
 	return MakeSingleTupleTableSlot(CreateTupleDescCopy(e->desc), &TTSOpsVirtual);
 }
 
+/* `marked` is the state before the records. */
+static void
+read_again(Pass *p, const BifangFeedPast *marked)
+{
+	const BifangFeedTruncate truncate = p->e->past.truncate;
+
+	p->e->past = bifang_feed_past_copy(marked);
+	p->e->past.truncate = truncate;
+	p->e->rereading = true;
+	read_pass(p);
+	p->e->rereading = false;
+}
+
 void
 bifang_events_read(BifangEvents *e)
 {
 	Pass p = {.e = e,
 			  .row = new_slot(e),
 			  .old_key = new_slot(e),
-			  .seen = {.truncate_offset = -1, .last_partition = -1}};
-	BifangFeedPast marked = e->past;
+			  .seen = {.truncate_offset = -1, .last_partition = -1},
+			  .has_key = bifang_key_attnums(e->table) != NIL,
+			  .expiry = bifang_feed_expiry(RelationGetRelid(e->table), &e->past)};
+	const BifangFeedPast marked = e->past;
 
 	e->past = bifang_feed_past_copy(&marked);
 	read_pass(&p);
 	if (p.met_truncate)
 	{
 		p.met_truncate = false;
-		marked.truncate = e->past.truncate;
-		e->past = bifang_feed_past_copy(&marked);
-		e->rereading = true;
-		read_pass(&p);
-		e->rereading = false;
+		p.reaches_back = true;
+		p.key_changes = NULL;
+		read_again(&p, &marked);
 	}
-	if (p.seen.n_ignored > 0)
-		warn_of_tombstones(e);
+	if (p.key_changes == NULL)
+		return;
+	e->lone_halves = bifang_key_changes_lone_halves(p.key_changes);
+	if (!bifang_key_changes_lack_values(p.key_changes))
+		return;
+	p.collects = true;
+	read_again(&p, &marked);
+	bifang_key_changes_replay(p.key_changes, e->delta, e->origin);
 }
 
 static bool

@@ -12,14 +12,17 @@
  *     all partitions are read again from the time of the event.
  *   - Records that precede it may arrive after it. The mark remembers it, and they are left out.
  *
+ * With snapshots 'replace', the first row of a snapshot is such a truncate too.
+ *
  * The mark (the stored ingest position) also remembers each partition's BfEventTrust. A tombstone
- * that is not trusted is ignored, with a warning.
+ * that is not trusted is a bad record. A row that the table's retention has passed is a delete.
  */
 #ifndef BIFANG_PG_DML_APPLY_EVENTS_H
 #define BIFANG_PG_DML_APPLY_EVENTS_H
 
 #include "postgres.h"
 
+#include "read/value/decode.h"
 #include "pg/dml/apply/delta.h"
 #include "pg/catalog/feeds.h"
 
@@ -38,10 +41,14 @@ typedef struct BifangEvents
 	const AttrNumber *attnums;
 	/* State from earlier records; stored with the ingest offsets, and kept up to date. */
 	BifangFeedPast past;
+	/* Gets the bad tombstones that are skipped; may be NULL. */
+	void (*keep_bad)(void *arg, int32 partition, const BfBadRecord *record);
+	void *arg;
 
 	/* The members below are the results of bifang_events_read. */
 	int64 n_changes;
-	int64 n_rows; /* number of changes other than deletes and truncates */
+	int64 n_rows;	   /* number of changes other than deletes and truncates */
+	List *lone_halves; /* BifangLoneHalf * (key_changes.h) */
 	/* The records are also read in another pass, so this pass does not count them. */
 	bool rereading;
 } BifangEvents;
@@ -60,6 +67,8 @@ extern void bifang_events_read(BifangEvents *e);
  * bifang_events_read.
  */
 extern bool bifang_events_rest_has_moved_key(BifangEvents *e);
+/* The SQLSTATE of bifang_events_lack_row. An ingest skips its record like any other bad one. */
+#define BIFANG_ERRCODE_LACKS_VALUE ERRCODE_NULL_VALUE_NOT_ALLOWED
 /* Is it an error if the table lacks the row that a change takes its unchanged columns from? */
 extern bool bifang_events_need_rows(const BifangOptions *feed);
 /*

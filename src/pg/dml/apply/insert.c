@@ -97,9 +97,11 @@ run_insert(Relation rel, const char *sql, QueryEnvironment *env)
 }
 
 int64
-bifang_insert_rows_of(Relation rel, Oid source)
+bifang_insert_rows_of(Relation rel, Oid source, const char *left_out)
 {
-	return run_insert(rel, insert_text(rel, psprintf("ONLY %s", bifang_qualified_name(source))),
+	return run_insert(rel,
+					  insert_text(rel, psprintf("ONLY %s WHERE (%s) IS NOT TRUE",
+												bifang_qualified_name(source), left_out)),
 					  NULL);
 }
 

@@ -13,8 +13,9 @@
 #include "utils/rel.h"
 #include "utils/tuplestore.h"
 
-/* Inserts the rows of ONLY a table that has all of rel's columns, and returns their number. */
-extern int64 bifang_insert_rows_of(Relation rel, Oid source);
+/* Inserts the rows of ONLY a table with all of rel's columns, but for those that meet a condition
+ * in SQL, and returns their number. */
+extern int64 bifang_insert_rows_of(Relation rel, Oid source, const char *left_out);
 /* Inserts rows with rel's descriptor, which replace those with their keys. Ends the store. */
 extern void bifang_insert_stored_rows(Relation rel, Tuplestorestate *rows);
 

@@ -3,6 +3,7 @@
  *
  * An ingest of a feed that inherits never changes what a query returns. So a table with a key takes
  * all records instead of `at_most` where those that are left would not mean the same afterwards.
+ * For the same reason, none of its partitions goes on while another one has a bad record.
  */
 #include "pg/ingest/feed/internal.h"
 
@@ -20,6 +21,8 @@
 static BifangFeedMark
 mark_to_continue(const BifangFeedRun *r)
 {
+	BifangFeedMark mark;
+
 	if (r->statement != NULL && r->state.offsets == NULL)
 		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 						errmsg("feed \"%s\" has no offsets in topic \"%s\"",
@@ -27,7 +30,9 @@ mark_to_continue(const BifangFeedRun *r)
 						errdetail("Its topic or its lake table is another one than it was made "
 								  "for, as after a restore of rows."),
 						errhint("Set the offsets with bifang.seek_feed().")));
-	return bifang_feed_current_mark(r->a->feed);
+	mark = bifang_feed_current_mark(r->a->feed);
+	bifang_feed_check_mark(r->a->feed, &mark);
+	return mark;
 }
 
 static int64
@@ -53,13 +58,19 @@ watch_records(BifangFeedRun *r, const BifangFeedPast *past)
 		(BifangRecordsWatcher){r->a->feed->relid, bifang_feed_keep_bad_record, r, ids});
 }
 
-/* A statement may fail on two records that it takes one by one, such as those of one key. */
 static bool
 write_all(BifangFeedRun *r, int64_t *ends)
 {
-	if (bifang_feed_try_write(r, r->a->by != BIFANG_BY_SESSION || r->statement != NULL) == NULL)
-		return true;
+	const ErrorData *error = bifang_feed_try_write(r);
+	const bool is_whole = !r->is_cut;
+
+	while (r->is_cut && !r->needs_all)
+		error = bifang_feed_try_write(r);
+	memcpy(ends, r->intake->ends, (Size) r->intake->n * sizeof *ends);
+	if (error == NULL)
+		return is_whole;
 	r->is_partial = false;
+	r->is_split = true;
 	return bifang_feed_write_in_parts(r, ends);
 }
 
@@ -143,7 +154,8 @@ take_and_write(BifangFeedRun *r, MemoryContext caller)
 	bool is_all;
 	int64_t *ends;
 
-	a->taking.held = a->by != BIFANG_BY_SESSION ? stored.held : NIL;
+	r->is_joint = r->statement == NULL && bifang_fed_table_has_key(a->relid);
+	a->taking.held = a->by != BIFANG_BY_SESSION && !r->is_joint ? stored.held : NIL;
 	r->intake = r->calls->take(a->feed, &mark, &a->taking);
 	a->is_left = a->by == BIFANG_BY_FOLLOWER && r->intake->waiting > FOLLOWER_OFFSETS_MAX;
 	if (a->is_left)
@@ -163,6 +175,7 @@ take_and_write(BifangFeedRun *r, MemoryContext caller)
 		return;
 	bifang_feed_tell(r);
 	mark.past = r->tally.past;
+	mark.past.n_skipped = r->tally.rows > 0 ? 0 : mark.past.n_skipped + r->tally.n_bad;
 	mark.past.has_schema_ids = r->watcher->schema_ids[0] >= 0 || r->watcher->schema_ids[1] >= 0;
 	memcpy(mark.past.schema_ids, r->watcher->schema_ids, sizeof mark.past.schema_ids);
 	after = r->calls->mark_after(r->intake, &mark, ends);
@@ -201,11 +214,10 @@ bifang_feed_advance(BifangAdvance *a)
 	bifang_options_get(a->feed->relid, feed);
 	a->feed = feed;
 	bifang_feeds_check_topic(feed, a->relid);
-	if (!try_to_advance(a, statement))
-	{
+	if (statement == NULL)
+		bifang_feeds_check_rules(a->relid);
+	while (!try_to_advance(a, statement))
 		a->taking.at_most = PG_INT64_MAX;
-		(void) try_to_advance(a, statement);
-	}
 	if (a->is_left)
 		bifang_feed_leave_to_job(a->table_id, feed->topic);
 	bifang_become_again(before);

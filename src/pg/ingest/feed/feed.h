@@ -11,7 +11,7 @@
 typedef enum BifangIngester
 {
 	BIFANG_BY_SESSION, /* a bad record is an error */
-	BIFANG_BY_JOB,	   /* a bad record holds back its partition */
+	BIFANG_BY_JOB, /* a bad record holds back its partition, or all those of a table with a key */
 	BIFANG_BY_FOLLOWER /* likewise, and a large backlog is left to the job */
 } BifangIngester;
 
@@ -53,5 +53,7 @@ extern bool bifang_feeds_check_job(Oid relid, int64 table_id);
 /* Takes the table's present rows for right, under bifang_lock_feeds. Returns the number of
  * differences that this ends. */
 extern int bifang_feeds_acknowledge(int64 table_id);
+/* Likewise takes the feeds' marks for right, although they are outdated or follow bad records. */
+extern int bifang_feeds_accept_marks(int64 table_id);
 
 #endif

@@ -32,6 +32,9 @@ typedef struct BifangFeedRun
 	BifangRecordsWatcher *watcher;
 	bool is_partial; /* records are left that could change what the intake's mean */
 	bool needs_all;	 /* set with an error: they would */
+	bool is_cut;	 /* set with an error: the intake was narrowed, and is to be written again */
+	bool is_split;	 /* it is written in parts */
+	bool is_joint;	 /* its records depend on each other, so a bad one holds back all of them */
 	BifangFeedTally tally;
 	int64 *last_bad; /* by partition: the last bad record of this write that was kept */
 	const bool *is_rereading;
@@ -45,11 +48,11 @@ extern BifangFeedMark bifang_feed_current_mark(const BifangOptions *feed);
 /* records.c */
 
 /*
- * Writes the intake's present ranges into the table, in a subtransaction. If the caller `splits`,
- * an error that a record can cause is returned with its code and texts. Other errors are raised,
- * but for that of r->needs_all.
+ * Writes the intake's present ranges into the table, in a subtransaction. An error that a write in
+ * parts can get past is returned with its code and texts. Other errors are raised, but for those
+ * of r->needs_all and r->is_cut.
  */
-extern ErrorData *bifang_feed_try_write(BifangFeedRun *r, bool splits);
+extern ErrorData *bifang_feed_try_write(BifangFeedRun *r);
 /* BifangRecordsWatcher.put for a BifangFeedRun. */
 extern void bifang_feed_keep_bad_record(void *run, int32 partition, const BfBadRecord *record);
 /* Does each row or change of the feed add one row to its table? */

@@ -79,8 +79,8 @@ report_new_members(BifangFeedRun *r)
 			(errmsg_plural("records of topic \"%s\" have a member that no column reads: %s",
 						   "records of topic \"%s\" have members that no column reads: %s",
 						   (unsigned long) list_length(new), r->a->feed->topic, names.data),
-			 errhint("Add a column to keep its values. bifang.seek_feed() lets the records be "
-					 "ingested again.")));
+			 errhint("Add a column to keep its values, or list it in option \"ignored_members\". "
+					 "bifang.seek_feed() lets the records be ingested again.")));
 }
 
 void

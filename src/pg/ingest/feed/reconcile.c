@@ -3,11 +3,11 @@
  *
  * Each partition must continue from its offset, and two counts must agree:
  *
- *   the topic   Between the offsets of the last comparison and those of now, it must have no more
- *               rows than were stored or found bad. Retention and compaction can leave it fewer.
- * Only a feed whose records are all appended can be counted again. the table   It must have the
- * rows that it had at the first comparison, and those that ingests have added since. Each feed's
- * state has its share. Retention can leave it fewer.
+ *   - Between the offsets of the last comparison and those of now, the topic must have no more rows
+ *     than were stored or found bad. Retention and compaction can leave it fewer. Only a feed whose
+ *     records are all appended can be counted again.
+ *   - The table must have the rows that it had at the first comparison, and those that ingests have
+ *     added since. Each feed's state has its share. Retention can leave it fewer.
  *
  * A difference is an alert. Nothing is mended, because the table's rows may be meant as they are.
  */
@@ -26,11 +26,12 @@
 #include "pg/table/table.h"
 
 static int64
-count_rows(Oid relid)
+count_rows(Oid relid, const char *left_out)
 {
 	const BifangScratch scratch = bifang_scratch_begin("bifang count");
-	const BifangSpiRows found = bifang_spi(
-		psprintf("SELECT pg_catalog.count(*) FROM ONLY %s", bifang_qualified_name(relid)));
+	const BifangSpiRows found =
+		bifang_spi(psprintf("SELECT pg_catalog.count(*) FROM ONLY %s WHERE (%s) IS NOT TRUE",
+							bifang_qualified_name(relid), left_out));
 	const int64 rows = DatumGetInt64(bifang_spi_value(&found, 0, 1));
 
 	bifang_scratch_end(scratch);
@@ -41,7 +42,7 @@ int64
 bifang_fed_table_rows(Oid relid)
 {
 	const BifangIdentitySwitch before = bifang_become_owner(relid);
-	const int64 rows = count_rows(relid);
+	const int64 rows = count_rows(relid, "false");
 
 	bifang_become_again(before);
 	return rows;
@@ -50,7 +51,7 @@ bifang_fed_table_rows(Oid relid)
 /* ---- the topic ---- */
 
 static int64
-count_topic(const BifangOptions *feed, const BifangFeedState *s)
+count_topic(const BifangOptions *feed, Oid relid, const BifangFeedState *s)
 {
 	const BifangScratch scratch = bifang_scratch_begin("bifang recount");
 	const BifangFeedMark from = bifang_feed_mark_parse(s->verified_offsets, s->topic);
@@ -64,7 +65,7 @@ count_topic(const BifangOptions *feed, const BifangFeedState *s)
 		in->ends[p] = Max(Min(in->ends[p], p < to.n ? to.offsets[p] : 0), in->starts[p]);
 		in->starts[p] = Min(Max(in->starts[p], p < from.n ? from.offsets[p] : 0), in->ends[p]);
 	}
-	rows = count_rows(feed->relid);
+	rows = count_rows(feed->relid, bifang_expiry_condition(relid, &to.past));
 	bifang_scratch_end(scratch);
 	return rows;
 }
@@ -81,7 +82,7 @@ compare_topic(const BifangOptions *feed, Oid relid, const BifangFeedState *s)
 	if (loss != NULL || !bifang_feed_only_appends(feed, relid) || s->verified_offsets == NULL ||
 		strcmp(s->verified_offsets, s->offsets) == 0)
 		return loss;
-	found = count_topic(feed, s);
+	found = count_topic(feed, relid, s);
 	return found <= stored ? NULL
 						   : psprintf("topic \"%s\" has " INT64_FORMAT
 									  " rows at offsets from which " INT64_FORMAT " were stored",
@@ -137,7 +138,7 @@ static void
 compare_table(const BifangOptions *table, const List *states, bool only_appends)
 {
 	BifangFeedState *first = linitial(states);
-	const int64 found = count_rows(table->relid);
+	const int64 found = count_rows(table->relid, "false");
 	int64 expected = 0;
 	bool is_exact = true;
 
@@ -222,6 +223,26 @@ bifang_feeds_acknowledge(int64 table_id)
 		s->rows = s->verified_rows = s->verified_at = 0;
 		s->verified_offsets = s->difference = NULL;
 		bifang_feed_state_store(s);
+	}
+	return n;
+}
+
+int
+bifang_feeds_accept_marks(int64 table_id)
+{
+	int n = 0;
+
+	bifang_foreach (BifangFeedState, s, bifang_feed_states(table_id, NULL))
+	{
+		BifangFeedMark mark = bifang_feed_mark_parse(s->offsets, s->topic);
+
+		if (!mark.past.is_outdated && mark.past.n_skipped < BIFANG_SKIPPED_ALERT)
+			continue;
+		mark.past.is_outdated = false;
+		mark.past.n_skipped = 0;
+		s->offsets = bifang_feed_mark_text(&mark);
+		bifang_feed_state_store(s);
+		n++;
 	}
 	return n;
 }

@@ -15,11 +15,18 @@
 #include "pg/catalog/work/bad_records.h"
 #include "pg/dml/apply/events.h"
 #include "pg/dml/apply/insert.h"
+#include "pg/dml/apply/key_changes.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/maintain/lag.h"
 #include "pg/server/attempt.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/pins.h"
+#include "pg/server/spi.h"
+#include "pg/server/sql.h"
+
+/* How long half of a key change waits for the other, by its record's timestamp. */
+#define HALF_WAIT_MS 30000
 
 bool
 bifang_fed_table_has_key(Oid relid)
@@ -38,6 +45,15 @@ bifang_feed_only_appends(const BifangOptions *feed, Oid relid)
 		   !bifang_fed_table_has_key(relid);
 }
 
+static void
+keep_record(void *run, int32 partition, const BfBadRecord *record)
+{
+	BifangFeedRun *r = run;
+
+	bifang_bad_record_insert(r->a->table_id, r->a->feed->topic, partition, record);
+	r->tally.n_bad++;
+}
+
 /* A statement can read the topic more than once. */
 void
 bifang_feed_keep_bad_record(void *run, int32 partition, const BfBadRecord *record)
@@ -47,8 +63,7 @@ bifang_feed_keep_bad_record(void *run, int32 partition, const BfBadRecord *recor
 	if ((r->is_rereading != NULL && *r->is_rereading) || record->entry <= r->last_bad[partition])
 		return;
 	r->last_bad[partition] = record->entry;
-	bifang_bad_record_insert(r->a->table_id, r->a->feed->topic, partition, record);
-	r->tally.n_bad++;
+	keep_record(r, partition, record);
 }
 
 /* ---- changes ---- */
@@ -70,6 +85,29 @@ lack_row(void *arg, int32 origin, const char *key)
 	if (r->is_partial && bifang_events_need_rows(r->a->feed))
 		ask_for_all(r);
 	bifang_events_lack_row(r->a->feed, key);
+}
+
+/* Leaves the halves of key changes whose other half may still come to a later ingest. */
+static void
+await_other_halves(BifangFeedRun *r, const List *halves)
+{
+	const int64 now_ms = bifang_host()->now_us(bifang_host()) / 1000;
+
+	bifang_foreach (const BifangLoneHalf, half, r->is_split ? NIL : halves)
+	{
+		int64_t *end = &r->intake->ends[half->partition];
+
+		if (r->is_partial)
+			ask_for_all(r);
+		if (half->offset < r->intake->starts[half->partition] ||
+			half->timestamp_ms < now_ms - HALF_WAIT_MS ||
+			half->timestamp_ms > now_ms + HALF_WAIT_MS)
+			continue;
+		*end = Min(*end, half->offset);
+		r->is_cut = true;
+	}
+	if (r->is_cut)
+		elog(ERROR, "cannot ingest half of a change of topic \"%s\"", r->a->feed->topic);
 }
 
 /* Metadata columns are not stored. */
@@ -101,7 +139,9 @@ apply_changes(BifangFeedRun *r, Relation rel, Snapshot snap)
 					  .snap = snap,
 					  .desc = RelationGetDescr(rel),
 					  .attnums = stored_columns(rel, feed->relid),
-					  .past = r->tally.past};
+					  .past = r->tally.past,
+					  .keep_bad = keep_record,
+					  .arg = r};
 
 	if (pg_class_aclcheck(feed->relid, GetUserId(), ACL_SELECT) != ACLCHECK_OK)
 		aclcheck_error(ACLCHECK_NO_PRIV, OBJECT_FOREIGN_TABLE, get_rel_name(feed->relid));
@@ -114,6 +154,7 @@ apply_changes(BifangFeedRun *r, Relation rel, Snapshot snap)
 												  .arg = r});
 	r->is_rereading = &e.rereading;
 	bifang_events_read(&e);
+	await_other_halves(r, e.lone_halves);
 	if (r->is_partial && r->intake->n > 1 && bifang_key_attnums(rel) != NIL &&
 		bifang_events_rest_has_moved_key(&e))
 		ask_for_all(r);
@@ -147,21 +188,38 @@ count_rows(BifangFeedRun *r, int64 n)
 	r->tally.n_rows += n;
 }
 
+/* Only the statement knows the rows that it makes of the records, so the expired ones are deleted
+ * afterwards. A consumer then sees no change. */
+static void
+run_statement(BifangFeedRun *r, const char *expired)
+{
+	const char *from =
+		psprintf("FROM ONLY %s WHERE %s", bifang_qualified_name(r->a->relid), expired);
+	const int64 rows = bifang_feed_run_statement(r->statement);
+
+	count_rows(r, rows);
+	if (rows > 0 && r->tally.past.expiry_rule != 0 &&
+		bifang_spi(psprintf("SELECT %s LIMIT 1", from)).n > 0)
+		(void) bifang_spi(psprintf("DELETE %s", from));
+}
+
 static void
 write_records(void *run)
 {
 	BifangFeedRun *r = run;
 	Relation rel = relation_open(r->a->relid, RowExclusiveLock);
+	const char *expired = bifang_expiry_condition(r->a->relid, &r->tally.past);
 
 	for (int32 p = 0; p < r->intake->n; p++)
 		r->last_bad[p] = -1;
 	r->is_rereading = NULL;
+	r->is_cut = false;
 	if (r->statement != NULL)
-		count_rows(r, bifang_feed_run_statement(r->statement));
+		run_statement(r, expired);
 	else if (bifang_feed_has_changes(r->a->feed, rel))
 		write_changes(r, rel);
 	else
-		count_rows(r, bifang_insert_rows_of(rel, r->a->feed->relid));
+		count_rows(r, bifang_insert_rows_of(rel, r->a->feed->relid, expired));
 	relation_close(rel, NoLock);
 }
 
@@ -174,24 +232,37 @@ is_fault_of_record(const ErrorData *error)
 		   category == ERRCODE_INTEGRITY_CONSTRAINT_VIOLATION || category == ERRCODE_PLPGSQL_ERROR;
 }
 
+/* A statement may fail on two records that it takes one by one, such as those of one key. Only a
+ * write in parts finds the change that lacks a value. */
+static bool
+is_worth_splitting(const BifangFeedRun *r, const ErrorData *error)
+{
+	if (!is_fault_of_record(error))
+		return false;
+	return r->is_split || r->statement != NULL || (r->a->by != BIFANG_BY_SESSION && !r->is_joint) ||
+		   (error->sqlerrcode == BIFANG_ERRCODE_LACKS_VALUE &&
+			r->a->feed->bad_records != BF_BAD_ERROR);
+}
+
 /* The memory of a failed write has clients of the brokers, so it goes at once. */
 ErrorData *
-bifang_feed_try_write(BifangFeedRun *r, bool splits)
+bifang_feed_try_write(BifangFeedRun *r)
 {
 	MemoryContext caller = CurrentMemoryContext;
 	const BifangScratch scratch = bifang_scratch_begin("bifang write of records");
 	const BifangFeedTally before = r->tally;
 	ErrorData *error = bifang_attempt(write_records, r);
+	const bool has_failed = error != NULL && !r->needs_all && !r->is_cut;
 	ErrorData *kept = NULL;
 
-	if (error != NULL && !r->needs_all && !(splits && is_fault_of_record(error)))
+	if (has_failed && !is_worth_splitting(r, error))
 		ReThrowError(error);
 	MemoryContextSwitchTo(caller);
 	if (error != NULL)
 		r->tally = before;
 	else
 		r->tally.past = bifang_feed_past_copy(&r->tally.past);
-	if (error != NULL && !r->needs_all)
+	if (has_failed)
 		kept = BIFANG_NEW(ErrorData, .sqlerrcode = error->sqlerrcode,
 						  .message = pstrdup(error->message),
 						  .hint = error->hint != NULL ? pstrdup(error->hint) : NULL);

@@ -38,10 +38,12 @@ seek_of(FunctionCallInfo fcinfo)
 	return to;
 }
 
-/* Where the records come again, they tell of their keys again. */
+/* Where the records come again, they tell of their keys again. Expired rows stay away. */
 static void
-keep_trust(const BifangFeedMark *from, BifangFeedMark *to)
+keep_past(const BifangFeedMark *from, BifangFeedMark *to)
 {
+	to->past.expired_before = from->past.expired_before;
+	to->past.expiry_rule = from->past.expiry_rule;
 	for (int32 p = 0; p < Min(from->past.n_trust, Min(from->n, to->n)); p++)
 		if (to->offsets[p] >= from->offsets[p])
 			*bifang_feed_trust(&to->past, p) = from->past.trust[p];
@@ -99,7 +101,7 @@ move_mark(Oid relid, int64 table_id, const BifangOptions *feed, const BifangFeed
 	BifangFeedState state;
 
 	bifang_kind_of(feed)->feed->seek(feed, to, &mark);
-	keep_trust(&before, &mark);
+	keep_past(&before, &mark);
 	(void) bifang_feeds_acknowledge(table_id);
 	state = bifang_feed_state(table_id, feed->topic, NULL);
 	state.offsets = bifang_feed_mark_text(&mark);

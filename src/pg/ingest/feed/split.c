@@ -9,6 +9,7 @@
 
 #include "utils/timestamp.h"
 
+#include "pg/dml/apply/events.h"
 #include "pg/server/encoding.h"
 #include "pg/server/host.h"
 
@@ -40,7 +41,7 @@ try_range(Split *s, int32 first, int32 end, int64 most)
 		in->ends[p] = s->done[p] + (p >= first && p < end ? Min(s->ends[p] - s->done[p], most) : 0);
 		has_offsets |= in->ends[p] > in->starts[p];
 	}
-	error = has_offsets ? bifang_feed_try_write(r, true) : NULL;
+	error = has_offsets ? bifang_feed_try_write(r) : NULL;
 	if (error == NULL)
 		memcpy(s->done, in->ends, (Size) in->n * sizeof *s->done);
 	s->is_late = r->a->by != BIFANG_BY_SESSION && r->tally.rows + r->tally.n_bad > 0 &&
@@ -58,7 +59,8 @@ skip_or_hold(Split *s, int32 p, ErrorData *error)
 								 (int64) s->done[p], p, r->a->feed->topic);
 	BfBadRecord record;
 
-	if (r->statement != NULL && r->a->feed->bad_records != BF_BAD_ERROR &&
+	if ((r->statement != NULL || error->sqlerrcode == BIFANG_ERRCODE_LACKS_VALUE) &&
+		r->a->feed->bad_records != BF_BAD_ERROR &&
 		r->calls->record(r->intake, p, s->done[p], &record))
 	{
 		record.reason = bifang_to_utf8(error->message);

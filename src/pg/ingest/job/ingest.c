@@ -191,6 +191,7 @@ bifang_acknowledge(PG_FUNCTION_ARGS)
 {
 	const Oid relid = PG_GETARG_OID(0);
 	int64 table_id;
+	int n;
 
 	if (bifang_is_mirror(relid))
 		PG_RETURN_INT32(bifang_mirror_acknowledge(relid));
@@ -199,5 +200,7 @@ bifang_acknowledge(PG_FUNCTION_ARGS)
 		ereport(ERROR, (errcode(ERRCODE_WRONG_OBJECT_TYPE),
 						errmsg("\"%s\" is neither a mirror nor a fed table", get_rel_name(relid))));
 	(void) bifang_lock_feeds(table_id, true);
-	PG_RETURN_INT32(bifang_feeds_acknowledge(table_id));
+	n = bifang_feeds_acknowledge(table_id);
+	CommandCounterIncrement();
+	PG_RETURN_INT32(n + bifang_feeds_accept_marks(table_id));
 }

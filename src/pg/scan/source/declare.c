@@ -152,7 +152,7 @@ check_column(const BifangOptions *o, const BfSchema *members, Form_pg_attribute 
 	if (co.meta != BF_FACT_NONE)
 		return;
 	if (co.member == NULL && co.key_member == NULL && bf_schema_find_name(log->schema, name) >= 0 &&
-		!bf_column_row_hides(&o->values, &co, name))
+		!bf_column_row_hides(&o->values, &co))
 	{
 		if (co.column_name == NULL && (strcmp(name, "key") != 0 || o->key == BF_VALUES_BYTES) &&
 			(members->n_fields > 0 ? bf_value_declares(members, name)
@@ -177,13 +177,14 @@ check_column(const BifangOptions *o, const BfSchema *members, Form_pg_attribute 
 		BIFANG_CALL(bf_value_path_start,
 					bifang_arena(CurrentMemoryContext, "path", BIFANG_ARENA_MAX_METADATA), path,
 					&start);
-	if (members->n_fields > 0 && co.key_member == NULL && start != NULL &&
-		bifang_values_reads_member(o, att) && !bf_value_declares(members, start))
-		ereport(
-			WARNING,
-			(errmsg("option \"value_schema\" has no member \"%s\"", bifang_shown(start)),
-			 errdetail("Column \"%s\" is NULL in every row.", column),
-			 errhint("Rename the column, or name its member with the column option \"member\".")));
+	if (members->n_fields > 0 && co.key_member == NULL && start != NULL && !o->feeds_parent &&
+		co.if_absent == NULL && bifang_values_reads_member(o, att) &&
+		!bf_value_declares(members, start))
+		ereport(ERROR,
+				(errcode(ERRCODE_FDW_COLUMN_NAME_NOT_FOUND),
+				 errmsg("option \"value_schema\" has no member \"%s\"", bifang_shown(start)),
+				 errdetail("Column \"%s\" would be NULL in every row.", column),
+				 errhint("Rename the column, or set its option \"member\" or \"if_absent\".")));
 }
 
 /* Neither brokers nor the registry are asked, and faulty options are for the scan to report. */

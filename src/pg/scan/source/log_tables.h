@@ -21,7 +21,10 @@
 extern BfRegistry *bifang_values_registry(const BifangOptions *o, const BfValueSource *of);
 /* Does the column of a log's table read a part of the key or value, and not all of it? */
 extern bool bifang_values_reads_member(const BifangOptions *o, Form_pg_attribute att);
-/* Warns of the columns of a new foreign table that probably do not read what was meant. */
+/* Returns the JSON that a record would have for a default's value; NULL: the default is computed.
+ */
+extern char *bifang_default_as_member(Node *expr);
+/* Reports the columns of a new foreign table that probably do not read what was meant. */
 extern void bifang_records_check_columns(Oid relid);
 
 /*
@@ -37,7 +40,7 @@ typedef struct BifangRecordsWatcher
 	/* Gets each bad record that does not end the scan, and may raise an error. */
 	void (*put)(void *arg, int32 partition, const BfBadRecord *record);
 	void *arg;
-	int64 *schema_ids; /* schema ids that earlier scans assumed (bf_value_doubts_continue) */
+	int64 *schema_ids; /* as in BfValueSeen; the scans begin with them, and add theirs */
 	/* The scans fill in the rest. */
 	List *unread;		/* Strings: some of the members that no column reads */
 	Bitmapset *decoded; /* the attribute numbers of the members that were decoded */

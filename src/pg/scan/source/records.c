@@ -54,16 +54,16 @@ tell_of_columns(const BfValueSpec *values)
 }
 
 static void
-warn_at_end(const BifangWorklist *w)
+tell_at_end(const BifangWorklist *w)
 {
 	const BifangRecords *own = w->own;
 
-	if (watch != NULL && watch->watcher.relid == own->relid)
-	{
-		bf_value_doubts_continue((BfValueDoubts *) own->values->seen, watch->watcher.schema_ids);
-		tell_of_columns(own->values);
-	}
-	bifang_values_warn(own->values);
+	if (watch == NULL || watch->watcher.relid != own->relid)
+		return;
+	for (int i = 0; i < (int) lengthof(own->values->seen->ids); i++)
+		watch->watcher.schema_ids[i] =
+			Max(watch->watcher.schema_ids[i], atomic_load(&own->values->seen->ids[i]));
+	tell_of_columns(own->values);
 }
 
 static void
@@ -75,10 +75,11 @@ set_values(BifangWorklist *w, BfValueSpec *spec)
 
 	Assert(log->schema->fields[log->time_field].type.kind == BF_KIND_TIMESTAMPTZ);
 	own->values = spec;
+	spec->is_feed |= watch != NULL && watch->watcher.relid == own->relid;
 	own->time_as_number = spec->schema;
 	own->time_as_number.fields = memcpy(palloc(bytes), spec->schema.fields, bytes);
 	own->time_as_number.fields[log->time_field].type = BF_TYPE(INT64);
-	w->at_end = warn_at_end;
+	w->at_end = tell_at_end;
 	w->schema = &spec->schema;
 }
 
@@ -107,6 +108,16 @@ bifang_records_as_changes(BifangScan *s, const List *key)
 											   .number = -1,
 											   .vector = -1};
 	MemoryContextSwitchTo(old);
+}
+
+void
+bifang_records_continue(const BifangWorklist *w, const int64 *schema_ids)
+{
+	BfValueSeen *seen = ((const BifangRecords *) w->own)->values->seen;
+
+	for (int i = 0; i < (int) lengthof(seen->ids); i++)
+		if (schema_ids[i] >= 0)
+			atomic_store(&seen->ids[i], schema_ids[i]);
 }
 
 static char *
@@ -235,6 +246,7 @@ report_of(BifangScan *s)
 	if (watched)
 	{
 		Assert(!s->open.for_thread);
+		bifang_records_continue(s->work, watch->watcher.schema_ids);
 		report.sink = (BfBadRecordSink){tell_watcher, s};
 		report.survey = (BfValueSurvey){note_unread, note_decoded, note_rows, s};
 	}

@@ -29,6 +29,8 @@ typedef struct BifangRecords
 /* Says w->own and w->schema; `log` is kept. */
 extern void
 bifang_records_describe(BifangWorklist *w, const BifangOptions *o, const BifangLogColumns *log);
+/* Makes the scan count with the schema ids that a feed's ingests have assumed (BfValueSeen). */
+extern void bifang_records_continue(const BifangWorklist *w, const int64 *schema_ids);
 /* A kind's `column`. */
 extern int32 bifang_records_column(const BifangWorklist *w, const char *relname, int32 field_id,
 								   const char *name);

@@ -11,12 +11,15 @@
 #include "catalog/pg_type.h"
 #include "foreign/foreign.h"
 #include "miscadmin.h"
+#include "rewrite/rewriteHandler.h"
 #include "utils/acl.h"
+#include "utils/fmgrprotos.h"
 #include "utils/lsyscache.h"
 #include "utils/typcache.h"
 
 #include "read/value/registry_cache.h"
 #include "options/members.h"
+#include "pg/catalog/feeds.h"
 #include "pg/convert/clock.h"
 #include "pg/convert/typemap.h"
 #include "pg/server/cache.h"
@@ -24,6 +27,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/lists.h"
 #include "pg/server/net.h"
 
 #define SCALE_MAX 1000
@@ -127,6 +131,99 @@ set_type(BfField *f, Form_pg_attribute att)
 				 errhint("Declare it as text or jsonb, and cast it in the query.")));
 }
 
+/* The names that an option lists, in UTF-8 and with NULL behind them. */
+static char **
+names_in(const char *option, const char *text)
+{
+	const List *names = text != NULL ? bifang_spelled_names(text) : NIL;
+	char **all = text != NULL ? palloc0(sizeof(void *) * (Size) (list_length(names) + 1)) : NULL;
+
+	if (text != NULL && names == NIL)
+		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
+						errmsg("option \"%s\" must be a list of names", option),
+						errhint("Put commas between the names, and quote them as in SQL.")));
+	for (int i = 0; i < list_length(names); i++)
+		all[i] = pstrdup(bifang_to_utf8(list_nth(names, i)));
+	return all;
+}
+
+/* A table that became a feed by ALTER has not inherited its parent's defaults. */
+static Node *
+default_of_feed(const BifangOptions *o, Relation rel, Form_pg_attribute att)
+{
+	const Oid parent = att->atthasdef ? InvalidOid : bifang_feed_target_oid(o);
+	const AttrNumber attnum = OidIsValid(parent) ? get_attnum(parent, NameStr(att->attname)) : 0;
+	Relation table = attnum > 0 ? table_open(parent, AccessShareLock) : NULL;
+	Node *expr = table != NULL ? build_column_default(table, attnum)
+							   : build_column_default(rel, att->attnum);
+
+	if (table != NULL)
+		table_close(table, NoLock);
+	return expr;
+}
+
+static void
+set_absent_value(BfValueMember *m, const char *option, Node *default_expr)
+{
+	const char *json =
+		option != NULL || default_expr == NULL ? option : bifang_default_as_member(default_expr);
+
+	if (json != NULL)
+	{
+		m->if_absent = pstrdup(bifang_to_utf8(json));
+		m->absence_hint = NULL;
+	}
+	else if (default_expr != NULL)
+		m->absence_hint = "The column's default is computed, which needs a feed that "
+						  "bifang.create_feed() makes. Or set the column option \"if_absent\".";
+}
+
+/* A column "value" with room for a document is meant to have all of it, and so is one that stands
+ * alone. A key whose format is given is meant too. */
+static void
+settle_hiding(BfValueSpec *spec, const BifangOptions *o)
+{
+	bool has_named = false;
+
+	for (int32 f = spec->reason_field + 1; f < spec->schema.n_fields; f++)
+		has_named |= spec->members[f].is_named;
+	for (int32 f = spec->reason_field + 1; f < spec->schema.n_fields; f++)
+		spec->members[f].may_hide &= has_named && !spec->members[f].of_key &&
+									 spec->schema.fields[f].type.kind == BF_KIND_STRING;
+	spec->members[spec->value.field].may_hide = false;
+	if (spec->key.field >= 0 && o->key != BF_VALUES_BYTES)
+		spec->members[spec->key.field].may_hide = false;
+}
+
+static bool
+has_leaf(const BfField *f, bool (*is_wanted)(const BfField *f))
+{
+	for (int32 i = 0; i < f->n_children; i++)
+		if (has_leaf(&f->children[i], is_wanted))
+			return true;
+	return is_wanted(f);
+}
+
+static void
+refuse_option(const char *option, Form_pg_attribute att, const char *purpose)
+{
+	ereport(ERROR,
+			(errcode(ERRCODE_FDW_INVALID_OPTION_NAME),
+			 errmsg("option \"%s\" has no effect on column \"%s\"", option, NameStr(att->attname)),
+			 errdetail("It is for %s.", purpose), errhint("Drop the option.")));
+}
+
+static void
+check_options(const BifangColumnOptions *co, const BfField *f, Form_pg_attribute att)
+{
+	if (co->unit != BF_UNIT_NONE && !has_leaf(f, bf_value_takes_unit))
+		refuse_option("unit", att, "dates, times and intervals");
+	if (co->base64_scale != NULL && !has_leaf(f, bf_value_wants_number))
+		refuse_option("base64_scale", att, "numbers");
+	if (co->if_absent != NULL)
+		(void) DirectFunctionCall1(json_in, CStringGetDatum(co->if_absent));
+}
+
 static void
 add_members(BfValueSpec *spec, const BifangOptions *o, Relation rel)
 {
@@ -152,19 +249,27 @@ add_members(BfValueSpec *spec, const BifangOptions *o, Relation rel)
 							errhint("Use option \"member\" instead of \"column_name\".")));
 		names = lappend(names, makeString(name));
 		m = member_of(o, att, &co);
-		if (m.path == NULL && (co.unit != BF_UNIT_NONE || co.base64_scale != NULL))
+		if (m.path == NULL &&
+			(co.unit != BF_UNIT_NONE || co.base64_scale != NULL || co.if_absent != NULL))
 			ereport(
 				ERROR,
 				(errcode(ERRCODE_FDW_INVALID_OPTION_NAME),
 				 errmsg("column \"%s\" is no member of the record's key or value",
 						NameStr(att->attname)),
-				 errdetail("Options \"unit\" and \"base64_scale\" are for members."),
+				 errdetail("Options \"unit\", \"base64_scale\" and \"if_absent\" are for members."),
 				 errhint("Set the table's option \"value\", or the column's option \"member\".")));
+		if (m.path == NULL && m.may_hide)
+			spec->members[bf_schema_find_name(&spec->schema, name)].may_hide = true;
 		if (m.path == NULL)
 			continue;
+		m.former_names = m.is_named ? names_in("former_names", co.former_names) : NULL;
+		set_absent_value(&m, co.if_absent,
+						 o->feeds_parent && att->attgenerated == '\0' ? default_of_feed(o, rel, att)
+																	  : NULL);
 		Assert(spec->schema.n_fields > spec->reason_field);
 		f->name = name;
 		set_type(f, att);
+		check_options(&co, f, att);
 		m.in_base64 = co.base64_scale != NULL;
 		m.scale = m.in_base64 ? scale_of(co.base64_scale) : 0;
 		m.for_lake = o->feeds_parent;
@@ -240,7 +345,8 @@ bifang_values_source(const BifangOptions *o, bool of_key)
 									message != NULL ? pstrdup(bifang_to_utf8(message)) : NULL},
 					   .schemas = schemas != NULL ? pstrdup(bifang_to_utf8(schemas)) : NULL,
 					   .is_key = of_key,
-					   .mends_text = o->invalid_text == BF_INVALID_TEXT_REPLACE};
+					   .mends_text = o->invalid_text == BF_INVALID_TEXT_REPLACE,
+					   .nulls_text = o->invalid_text == BF_INVALID_TEXT_NULL};
 
 	if (bf_values_have_schemas(s.encoding.format) && schemas == NULL)
 		s.registry = bifang_values_registry(o, &s);
@@ -260,43 +366,6 @@ scan_source(const BifangOptions *o, bool of_key)
 								&s))
 		s.registry = bifang_values_registry(o, &s);
 	return s;
-}
-
-static BfValueSeen *
-new_seen(void)
-{
-	BfValueDoubts *seen = palloc(sizeof *seen);
-
-	bf_value_doubts_init(seen);
-	return &seen->calls;
-}
-
-static void
-warn_of_schema(const BfValueSource *source, BfValueDoubts *seen)
-{
-	const BfError *failure =
-		source->registry != NULL ? bf_registry_failure(source->registry) : NULL;
-
-	bf_value_tell_of_ids(seen, source->is_key,
-						 failure != NULL ? bifang_shown(failure->object) : NULL,
-						 failure != NULL ? bifang_shown(failure->text) : NULL, bifang_notices());
-	bifang_send_notices(WARNING);
-}
-
-void
-bifang_values_warn(const BfValueSpec *spec)
-{
-	BfValueDoubts *seen = (BfValueDoubts *) spec->seen;
-
-	warn_of_schema(&spec->key, seen);
-	warn_of_schema(&spec->value, seen);
-	for (int i = 0; i < BF_DOUBTS; i++)
-		if (atomic_load(&seen->doubted[i]) != NULL)
-		{
-			bf_value_tell_doubt((BfValueDoubt) i, bifang_shown(atomic_load(&seen->doubted[i])),
-								bifang_notices());
-			bifang_send_notices(WARNING);
-		}
 }
 
 /* The server has no function that tells. */
@@ -342,8 +411,12 @@ bifang_values_spec(const BifangOptions *o, const BfSchema *log, int32 value_fiel
 						  .schema = {.n_fields = log->n_fields, .fields = bifang_fields_new(n)},
 						  .reason_field = log->n_fields,
 						  .members = palloc0((Size) n * sizeof *spec->members),
-						  .seen = new_seen(),
-						  .zone_dir = bifang_zone_dir()};
+						  .seen = BIFANG_NEW(BfValueSeen, {-1, -1}),
+						  .zone_dir = bifang_zone_dir(),
+						  .envelope = o->envelope,
+						  .is_feed = o->feeds_parent,
+						  .has_fixed_scales = o->fixed_scales,
+						  .ignored_members = names_in("ignored_members", o->ignored_members)};
 	memcpy(spec->schema.fields, log->fields, (Size) log->n_fields * sizeof *log->fields);
 	spec->value.field = value_field;
 	spec->key.field = bf_schema_find_name(log, "key");
@@ -351,6 +424,7 @@ bifang_values_spec(const BifangOptions *o, const BfSchema *log, int32 value_fiel
 		spec->schema.fields[spec->schema.n_fields++] =
 			(BfField){.name = BF_REASON_COLUMN, .type = BF_TYPE(STRING)};
 	add_members(spec, o, rel);
+	settle_hiding(spec, o);
 	table_close(rel, NoLock);
 	return spec;
 }

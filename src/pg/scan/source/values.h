@@ -11,7 +11,6 @@
 
 #include "read/value/declared.h"
 #include "read/value/decode.h"
-#include "read/value/doubts.h"
 #include "pg/catalog/option/options.h"
 #include "pg/scan/source/log_tables.h"
 
@@ -39,7 +38,5 @@ bifang_values_spec(const BifangOptions *o, const BfSchema *log, int32 value_fiel
 extern void bifang_values_as_changes(BfValueSpec *spec, const BifangOptions *o, const List *key);
 /* The field that a column of the table reads; -1: it is no field of the records. */
 extern int32 bifang_values_field(const BfValueSpec *spec, Oid relid, AttrNumber attnum);
-/* Warns of what the scan has had to assume: a unit, a member, or the schema of an id. */
-extern void bifang_values_warn(const BfValueSpec *spec);
 
 #endif

@@ -84,6 +84,13 @@ origin_of(BfIngestTopic *t, int32_t partition, uint64_t *hash, BfError *err)
 	return bf_kafka_origin(t->client, t->name, partition, hash, err);
 }
 
+/* Did the partition have offsets before the mark, but no record? */
+static bool
+was_emptied(const BfIngestOffsets *mark, int32_t p)
+{
+	return marked_offset(mark, p) > 0 && mark->witnesses[p][0] == '-';
+}
+
 /* Moves a partition's start to where ingesting goes on, and appends what is lost, in words. Where a
  * log was truncated nobody knows from which offset on, so nothing is read again. */
 static BfStatus
@@ -94,6 +101,7 @@ start_at_mark(BfIngestTopic *t, const BfIngestOffsets *mark, int32_t p, bool ask
 	const int64_t first = marked_offset(mark, p);
 	const Known k = known_of(mark, p);
 	uint64_t origin = k.origin;
+	BfKafkaWitness early = no_witness;
 	int64_t start;
 	bool changed;
 
@@ -103,9 +111,11 @@ start_at_mark(BfIngestTopic *t, const BfIngestOffsets *mark, int32_t p, bool ask
 	changed = t->m.ends[p] < first;
 	if (!changed && ask && start <= k.last.offset)
 		BF_TRY(is_gone(t, &k.last, &changed, err));
+	if (!changed && ask && start < first && was_emptied(mark, p))
+		BF_TRY(bf_kafka_witness(t->client, t->name, p, (BfRange){start, first - 1}, &early, err));
 	if (changed && start == 0)
 		BF_TRY(origin_of(t, p, &origin, err));
-	if (origin != k.origin)
+	if (origin != k.origin || early.partition >= 0)
 		return bf_buffer_printf(lost, err, "%spartition %d was made again", comma, p);
 	t->m.starts[p] = BF_MAX(start, BF_MIN(first, t->m.ends[p]));
 	if (changed)
@@ -164,9 +174,11 @@ plainly_continues(BfIngestTopic *t, const BfIngestOffsets *mark, bool thorough, 
 		const int64_t first = marked_offset(mark, p);
 		const BfKafkaWitness probe = known_of(mark, p).last;
 
-		if (t->m.ends[p] == first && (!thorough || probe.partition < 0))
+		if (t->m.ends[p] == first && (!thorough || (probe.partition < 0 && !was_emptied(mark, p))))
 			continue;
-		if (t->m.ends[p] >= first && probe.partition >= 0)
+		if (was_emptied(mark, p))
+			*out = false;
+		else if (t->m.ends[p] >= first && probe.partition >= 0)
 			BF_TRY(bf_kafka_window_shows(t->client, t->name, &probe, out, err));
 		else
 			*out = bf_kafka_window_has(t->window, p, first);
@@ -213,6 +225,18 @@ bf_ingest_continue(BfIngestTopic *t, const BfIngestOffsets *mark, BfIngestAsk as
 	return bf_ingest_find_loss(t, mark, ask.thorough, loss, err);
 }
 
+/* A log that was truncated goes on behind records that were ingested. */
+static BfStatus
+find_earlier_record(BfIngestTopic *t, int32_t partition, BfKafkaWitness *out, BfError *err)
+{
+	BfKafkaMoment log = t->m;
+
+	BF_NEW(t->arena, log.starts, log.n_partitions, err);
+	BF_TRY(bf_kafka_moment_starts(t->client, t->name, &log, err));
+	return bf_kafka_witness(t->client, t->name, partition,
+							(BfRange){log.starts[partition], log.ends[partition] - 1}, out, err);
+}
+
 BfStatus
 bf_ingest_next_probe_record(BfIngestTopic *t, const BfIngestOffsets *mark, int32_t partition,
 							bool after_loss, const char **out, BfError *err)
@@ -228,6 +252,8 @@ bf_ingest_next_probe_record(BfIngestTopic *t, const BfIngestOffsets *mark, int32
 	if (offsets.first == 0)
 		BF_TRY(origin_of(t, partition, &k.origin, err));
 	BF_TRY(bf_kafka_witness(t->client, t->name, partition, offsets, &k.last, err));
+	if (after_loss && k.last.partition < 0)
+		BF_TRY(find_earlier_record(t, partition, &k.last, err));
 	BF_TRY_PTR(t->arena, *out,
 			   bf_arena_printf(t->arena, "%lld:%llx:%llx", (long long) k.last.offset,
 							   (unsigned long long) k.last.hash, (unsigned long long) k.origin),

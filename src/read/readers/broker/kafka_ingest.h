@@ -5,6 +5,8 @@
  * The ingest offsets have a probe record (witness) for each partition, "<offset>:<hash>:<origin>".
  * The first two identify one of the last records that were ingested, or the offset is -1. The
  * origin is a hash of the partition's first record; 0 if retention had begun, or nothing was there.
+ * A partition without a probe record had no record before its ingest offset, so it is another one
+ * if it has one now. An empty text says that the caller vouches for the partition.
  */
 #ifndef BF_READ_READERS_BROKER_KAFKA_INGEST_H
 #define BF_READ_READERS_BROKER_KAFKA_INGEST_H

@@ -148,14 +148,14 @@ like(made_again('BEGIN; DECLARE c CURSOR FOR SELECT * FROM again; MOVE c', $_, '
 
 my $silent = IO::Socket::INET->new(LocalAddr => '127.0.0.1', Listen => 20) or die $!;
 my $waiter = $node->background_psql('postgres', on_error_stop => 0);
-my $waits = q{SELECT count(*) FROM pg_stat_activity WHERE query LIKE 'TABLE silent%' AND state = 'active'};
+my $waiting = q{SELECT count(*) FROM pg_stat_activity WHERE query LIKE 'TABLE silent%' AND state = 'active'};
 sql("CREATE SERVER silent FOREIGN DATA WRAPPER bifang_fdw OPTIONS (format 'kafka', brokers '127.0.0.1:${\ $silent->sockport}', broker_timeout '3600');
 	CREATE FOREIGN TABLE silent (value text) SERVER silent OPTIONS (topic 'a'); CREATE DATABASE unrelated");
 $waiter->query_until(qr/asking/, "SET client_connection_check_interval = 100;\n\\echo asking\nTABLE silent;\n");
-ok($node->poll_query_until('postgres', $waits, 1), 'a session waits for a silent broker');
+ok($node->poll_query_until('postgres', $waiting, 1), 'a session waits for a silent broker');
 is((outcome($node, 'DROP DATABASE unrelated'))[0], 0, 'DROP DATABASE does not wait for it');
 $waiter->{run}->kill_kill;
-ok($node->poll_query_until('postgres', $waits, 0), 'it ends when its client has gone');
+ok($node->poll_query_until('postgres', $waiting, 0), 'it ends when its client has gone');
 
 topic('resting', 1);
 peer('produce resting 0 5000 x');

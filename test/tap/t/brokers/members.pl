@@ -106,7 +106,7 @@ like(messages(qq{CREATE FOREIGN TABLE stream (id int) SERVER lake OPTIONS (forma
 topic('units', '{"s": 1700000000, "ns": -1}');
 is(rows('units', q{s timestamptz OPTIONS (unit 'S'), d date OPTIONS (member 's', unit 's'), ns timestamp OPTIONS (unit 'ns')}, $json),
 	'2023-11-14 22:13:20+00|2023-11-14|1969-12-31 23:59:59.999999', 'units');
-like(messages(reading('units', 's timestamptz', $json)), qr/WARNING: .*look like seconds.*"unit"/s, 'seconds without a unit are not silent');
+like(messages(reading('units', 's timestamptz', $json)), qr/ERROR: .*unlikely to count milliseconds.*"unit"/s, 'seconds without a unit are not silent');
 
 topic('change', '{"schema": {"type": "struct", "fields": [{"field": "after", "type": "struct", "fields": ['
 	. '{"field": "at", "type": "int64", "name": "io.debezium.time.MicroTimestamp"}, '
@@ -116,7 +116,7 @@ is(rows('change', q{op text, at timestamp, amount numeric(10,2), free numeric, b
 	raw bigint OPTIONS (member '/payload/after/at')}, $json), 'c|1975-06-01 08:30:00|-12.34|1.234|123.4|170843400000000', 'a change event in an envelope');
 
 topic('far', '{"us": 157766400000000, "never": 253402300799000, "end": "infinity", "empty": ""}');
-like(messages(reading('far', 'us timestamp', $json)), qr/WARNING: .*after 2286.*"unit"/s, 'microseconds without a unit are not silent');
+like(messages(reading('far', 'us timestamp', $json)), qr/ERROR: .*unlikely to count milliseconds.*"unit"/s, 'microseconds without a unit are not silent');
 is(messages(reading('far', q{us timestamp OPTIONS (unit 'us'), never timestamp}, $json)), q{}, 'but the year 9999 is');
 is(messages(reading('far', '"end" date', $json)), q{}, 'infinity is a date');
 unlike(messages(reading('far', 'empty int', $json)), qr/base64|^$/, 'an empty string is no decimal');
@@ -131,11 +131,11 @@ is(rows('logical', q{m text, small text, j jsonb, d text, i interval, raw text O
 	'-123.45|-0.01|{"a": 1}|1975-01-01|01:00:00|z8c=', 'logical types as text, JSON and interval');
 is(rows('logical', 'after jsonb', $json, q{SELECT after -> 'm', after -> 'd', after #> '{j,a}' FROM m}), '-123.45|"1975-01-01"|1', 'and inside an object');
 like(messages(reading('logical', 'y date', $json)), qr/is a year.*HINT: .*integer/s, 'a year is no date');
-like(messages(reading('logical', 'source text', $json)), qr/WARNING: .*reads the envelope.*'after.source'/s, 'a member that the event hides');
+like(messages(reading('logical', 'source text', $json)), qr/ERROR: .*source: both the envelope and the row.*'after.name'/s, 'a member that the event hides');
 is(messages(reading('logical', q{op text, source text OPTIONS (member '/source')}, $json)), q{}, 'unless the event is meant');
 topic('encoded', "\xc4\x1c");
 like(messages(reading('encoded', 'd text', q(value 'avro', value_schema '{"type": "record", "name": "r", "fields": [{"name": "d", "type": )
-	. q({"type": "int", "connect.name": "io.debezium.time.Date"}}]}'))), qr/WARNING: .*as Kafka Connect encodes them/, 'a date that stays a number');
+	. q({"type": "int", "connect.name": "io.debezium.time.Date"}}]}'))), qr/ERROR: .*as Kafka Connect encodes it/, 'a date that stays a number');
 
 topic('mongo', '{"op": "u", "before": "{\"v\": 1}", "after": "{\"v\": 2, \"n\": {\"$numberLong\": \"7\"}, \"at\": {\"$date\": 1700000000000}}"}');
 is(rows('mongo', q{v int, old int OPTIONS (member 'before.v'), n int, at timestamp}, $json), '2|1|7|2023-11-14 22:13:20', 'rows from MongoDB');
@@ -168,13 +168,12 @@ my $avro = q{value 'avro', value_framing 'confluent', value_schema};
 topic('avro', "\0\0\0\0\1\2\2a", "\0\0\0\0\2\4\2b\4");
 is(rows('avro', q{id int, k text OPTIONS (member 'key'), name text, day date}, qq{$avro '{"1": $old, "2": $new}'}),
 	'1|a|a|1970-01-02;2|b|b|1970-01-03', 'aliases and defaults');
-like(messages(reading('avro', 'id int', "$avro '$old'")), qr/ERROR: .*offset 1.*HINT: .*one schema for each id/s, 'a record that the only schema does not fit');
+like(messages(reading('avro', 'id int', "$avro '$old'")), qr/ERROR: .*HINT: .*one schema for each id/s, 'a record that the only schema does not fit');
 topic('alike', "\0\0\0\0\1\2\2a", "\0\0\0\0\2\4\2b");
-is(rows('alike', 'id int', "$avro '$old'"), '1;2', 'records of two ids that it fits are read');
-like(messages(reading('alike', 'id int', "$avro '$old'")), qr/WARNING: .*schema ids 1 and 2.*"value_schema"/, 'with a warning');
-is(messages(reading('alike', 'id int', qq{$avro '{"*": $old}'})), q{}, 'unless it is meant for all');
+like(messages(reading('alike', 'id int', "$avro '$old'")), qr/ERROR: .*schema ids 1 and 2.*"value_schema"/, 'a second id, although the schema fits');
+is(rows('alike', 'id int', qq{$avro '{"*": $old}'}), '1;2', 'unless it is meant for all');
 like(messages(reading('avro', 'id int', "value 'avro', value_schema '$old'")), qr/HINT: .*"value_framing"/, 'a forgotten framing');
-like(messages(reading('avro', 'nmae text', "$avro '$old'", 'SELECT')), qr/WARNING: .*no member "nmae"/, 'a column that the schema lacks');
+like(messages(reading('avro', 'nmae text', "$avro '$old'", 'SELECT')), qr/ERROR: .*no member "nmae"/, 'a column that the schema lacks');
 is(sql(qq{BEGIN; IMPORT FOREIGN SCHEMA x LIMIT TO (avro) FROM SERVER k INTO public OPTIONS ($avro '{"1": $old, "2": $new}');
 	SELECT id, value_key, day, pg_typeof(day) FROM avro LIMIT 1; ROLLBACK}), '1|a|1970-01-02|date', 'IMPORT declares members');
 is(rows('avro', q{}, qq{$avro '{"1": $old, "2": $new}'}, 'SELECT sum(id) FROM m'), 3, 'and so does an empty column list');

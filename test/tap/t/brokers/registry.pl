@@ -151,8 +151,8 @@ sub only_schema
 		SELECT string_agg(id::text, ',') FROM a WHERE partition = 0; ROLLBACK}))[ 1, 2 ];
 }
 is(only_schema('good', 'r'), '1,2,1|', 'beside a single schema, the registry tells the writer of each id');
-like(only_schema('good', 'other'), qr/^1,1\|.*WARNING: .*schema ids 1 and 2/s, 'unless it has other records');
-like(only_schema('html', 'r'), qr/^1,1\|.*WARNING: .*could not check option "value_schema"/s, 'or fails');
+like(only_schema('good', 'other'), qr/^\|.*ERROR: .*schema ids 1 and 2/s, 'unless it has other records');
+like(only_schema('html', 'r'), qr/^\|.*ERROR: .*$url/s, 'and its failure fails the query');
 is(with("SET schema_registry '$_->[0]'", $count), 4, $_->[1])
 	for [ "$url/context", "a schema in another context is found by the topic's subject" ], [ "$url/unnamed", 'and one of another subject without it' ],
 	[ "$url/busy", '429 and 503 are retried' ], [ "$url/moved", '307 is followed' ],

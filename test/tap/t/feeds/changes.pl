@@ -27,7 +27,8 @@ is(sql($_->[0]), $_->[1], "a query sees the changes: $_->[0]") for
 	[ 'SELECT sum(x.v * y.v) FROM a x, a y', 576 ],
 	[ 'SELECT sum((SELECT v FROM a WHERE id = g)) FROM generate_series(1, 5) g', 24 ],
 	[ 'SELECT count(*) FROM (TABLE ONLY a UNION ALL TABLE a) u', 6 ],
-	[ 'SELECT tableoid::regclass FROM a WHERE id = 2 FOR SHARE', 'a_topic' ],
+	[ 'SELECT tableoid::regclass FROM a WHERE id = 2', 'a_topic' ],
+	[ 'SELECT id FROM a WHERE id = 2 FOR SHARE', '0A000: cannot lock rows of foreign table "a_topic"' ],
 	[ 'ANALYZE a; SELECT count(*) FROM a', 2 ];
 is(sql(q{INSERT INTO twin (i) SELECT generate_series(1, 1000); BEGIN; SET LOCAL parallel_setup_cost = 0; SET LOCAL parallel_tuple_cost = 0;
 	SET LOCAL min_parallel_table_scan_size = 0; SELECT (SELECT count(*) FROM twin), (SELECT sum(v) FROM a); END}), '1000|24', 'also in a parallel plan');
@@ -69,12 +70,15 @@ becomes('d', [ map { [ $key, $_ ] } event('r', row_of(1, 1, $whole)), event('c',
 	"(1,p,1,$rest)(2,p,2,$rest)", 'snapshot reads, creates and updates; names mean the members of the row');
 sql(q{SELECT bifang.flush('d')});
 becomes('d', [ map { [ $key, event('u', row_of(1, $_, $lacking)) ] } 3, 4 ], "(1,p,4,$rest)(2,p,2,$rest)", 'unavailable values come from the table');
-becomes('d', [ [ 'unknown', event('d', '{"id": 2, "part": "p", "value": null}') ], [ "\xff", undef ] ], "(1,p,4,$rest)", 'a delete, and its tombstone');
+becomes('d', [ [ 'unknown', event('d', '{"id": 2, "part": "p", "value": null}') ] ], "(1,p,4,$rest)", 'a delete');
+becomes('d', [ [ "\xff", undef ] ], "(1,p,4,$rest)", 'and its tombstone, whose key need not be readable');
 becomes('d', [ [ qq({"schema": {"type": "struct"}, "payload": $key}), undef ] ], q{}, 'a tombstone whose delete was compacted');
 becomes('d', [ map { [ undef, qq({"schema": {"type": "struct"}, "payload": $_}) ] } event('c', row_of(3, 1, $whole)), event('t'), event('c', row_of(4, 1, $whole)) ],
 	"(4,p,1,$rest)", "a truncate, in Connect's envelope");
 send_to('d', [ $key, event('u', row_of(5, 1, $lacking)) ]);
 like(sql(q{SELECT bifang.ingest('d')}), qr/lacks a large value/, 'an unavailable value without a row is an error');
+is(sql(q{BEGIN; ALTER FOREIGN TABLE d_topic OPTIONS (bad_records 'skip'); SELECT FROM bifang.ingest('d'); SELECT id FROM d;
+	SELECT count(*) FROM bifang.bad_records WHERE topic = 'd'; ROLLBACK}), "4\n1", 'or a bad record that is skipped');
 sql(q{ALTER FOREIGN TABLE d_topic OPTIONS (bad_members 'null')});
 becomes('d', [ [ $key, event('d', '{"id": 4, "part": "p"}') ] ], '(5,p,1,s,,,)', 'or NULL');
 for my $bad ([ '{"ts_ms": 1}', 'no member "op"' ], [ event('x', $key), 'is not c, r, u' ], [ event('u'), 'no row in "after"' ])

@@ -46,7 +46,10 @@ ingest(3);
 sql(q{SELECT FROM bifang.flush('a')});
 ingest(4);
 sql(q{SELECT FROM bifang.settle('a'); ALTER EVENT TRIGGER bifang_on_drop_extension DISABLE; DROP EXTENSION bifang_fdw CASCADE});
-like(($node->psql('postgres', $recover))[2], qr/WARNING:  .* newer than the offsets.*can ingest 1 row again/s, 'a lost catalog leaves those of the last flush');
+$node->safe_psql('postgres', "$recover $import $topics");
+like(sql($_), qr/^55000: .*newer than its offsets/, "a lost catalog leaves those of the last flush: $_") for $ids, q{SELECT bifang.ingest('a')};
+is(sql("BEGIN; SELECT FROM bifang.seek_feed('a_topic', at => 'infinity'); $ids; ROLLBACK"), '{0,1,2,3,4}', 'until the later records are skipped');
+is(sql("DELETE FROM ONLY a WHERE id = 4; SELECT bifang.acknowledge('a'); SELECT bifang.ingest('a'); $ids"), "1\n1\n{0,1,2,3,4}", 'or their rows are deleted');
 
 $session->quit;
 $node->stop;

@@ -19,7 +19,7 @@ for my $case ([ 'plain', q{} ], [ 'flat', $debezium ])
 {
 	my ($name, $envelope) = @{$case};
 
-	fed($name, 1, 'id int, v text NOT NULL', 'id', qq{, value 'json'$envelope});
+	fed($name, 1, 'id int, v text NOT NULL', 'id', qq{, value 'json', ignored_members 'op'$envelope});
 	becomes($name, [ map { row($_, '"a"') } 1 .. 7 ], join(q{}, map { "($_,a)" } 1 .. 7), "$name: rows without added fields");
 	becomes($name, [ row(1, qq("$unavailable"), '"__deleted": "false"'), row(2, 'null', '"__deleted": "true"'), [ '{"id": 2}', undef ],
 			[ undef, '{"id": 3, "op": "d", "__deleted": "true"}' ], row(4, 'null', '"__op": "d", "__lsn": 9'), [ '{"id": 5}', '{"__deleted": true}' ],
@@ -38,8 +38,8 @@ fed('soft', 1, 'id int, __deleted boolean', 'id', q{, value 'json'});
 becomes('soft', \@deleted, '(1,t)', 'a table with the column __deleted keeps deleted rows');
 fed('ops', 1, 'id int, __op text', 'id', q{, value 'json'});
 send_to('ops', @deleted);
-like(rows('ops') . warnings_of('TABLE ops'), qr/^\(1,d\).*WARNING: .*deleted.*HINT: .*"envelope"/s, 'and one with __op too, with a warning');
-is(sql(q{ALTER FOREIGN TABLE ops_topic OPTIONS (envelope 'debezium')}) . rows('ops'), q{}, 'whose hint deletes them');
+like(warnings_of('TABLE ops'), qr/ERROR: .*deletes a row.*HINT: .*"envelope"/s, 'one with __op is doubtful');
+is(sql(q{ALTER FOREIGN TABLE ops_topic OPTIONS (envelope 'debezium', ignored_members 'v')}) . rows('ops'), q{}, 'and the hint deletes them');
 
 # ---- events
 
@@ -70,21 +70,23 @@ becomes('longs', [ (map { [ pack('q>', $_), qq({"id": $_}) ] } 1, -2, 3, 2**40),
 fed('ints', 1, 'id int', 'id', q{, value 'json', key 'integer'});
 becomes('ints', [ [ '1234', '{"id": 825373492}' ], [ "\0\0\4\xd2", '{"id": 1234}' ], [ '1234', undef ] ], '(1234)', 'with the option, also one that looks like text');
 
-fed('customers', 2, 'id int, cust int', 'id', q{, value 'json'});
+fed('customers', 2, 'id int, cust int', 'id', q{, value 'json', bad_records 'skip'});
 my @by_customer = ([ 7, '{"id": 1, "cust": 7}', 1 ], [ 9, '{"id": 7, "cust": 9}', 1 ], [ 3, '{"id": 3, "cust": 3}', 1 ]);
 becomes('customers', [ @by_customer, [ 7, undef, 1 ] ], '(1,7)(3,3)(7,9)', 'a tombstone with the key of another column deletes no wrong row');
 sql(q{SELECT bifang.seek_feed('customers_topic', at => 'infinity')});
 send_to('customers', [ 7, undef, 1 ]);
-like(rows('customers') . warnings_of(q{SELECT bifang.ingest('customers')}), qr/^\(1,7\)\(3,3\)\(7,9\).*WARNING: .*tombstones.*HINT: /s, 'also after an ingest, with a warning');
+like(rows('customers') . warnings_of(q{SELECT bifang.ingest('customers')}), qr/^\(1,7\)\(3,3\)\(7,9\).*WARNING: .*1 bad record/s, 'also after an ingest');
+is(sql(q{SELECT "offset", convert_from(key, 'UTF8') FROM bifang.bad_records WHERE topic = 'customers' ORDER BY 1}), "3|7\n4|7", 'they are bad records');
 send_to('customers', [ 1, undef, 1 ]);
 is(rows('customers'), '(1,7)(3,3)(7,9)', 'nor does one whose records are gone');
-becomes('customers', [ $by_customer[2], [ 3, undef, 1 ], [ 7, undef, 1 ] ], '(1,7)(7,9)', 'where most keys match, only the tombstones of the others are ignored');
+becomes('customers', [ $by_customer[2], [ 3, undef, 1 ], [ 7, undef, 1 ] ], '(1,7)(7,9)', 'where most keys match, only the tombstones of the others are skipped');
 
 fed('names', 2, 'id text', 'id', q{, value 'json'});
 for my $key ('user:1', 'Struct{id=1}')
 {
 	send_to('names', [ $key, '{"id": "1"}' ], [ $key, undef ]);
-	like(warnings_of(q{SELECT bifang.ingest('names')}), qr/WARNING: .*tombstones/, "a warning for the key $key");
+	like(warnings_of($_), qr/ERROR: .*bad record.*tombstone.*HINT: .*"key"/s, "the key $key fails $_") for 'TABLE names', q{SELECT bifang.ingest('names')};
+	sql(q{SELECT bifang.seek_feed('names_topic', at => 'infinity')});
 }
 
 fed('spelled', 1, 'u uuid, c char(3), n numeric(5,2)', 'u, c, n', q{, value 'json'});

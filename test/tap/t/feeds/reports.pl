@@ -23,13 +23,14 @@ sub feed_of { my ($name, $server, $options) = @_; return "CREATE FOREIGN TABLE $
 
 peer('create a 2', 'topic_error misspelt 3');
 my $feed = feed_of('x', 'k', q{topic 'a'});
+my $trigger = 'CREATE TRIGGER r BEFORE INSERT ON x FOR EACH ROW EXECUTE FUNCTION suppress_redundant_updates_trigger()';
+my $ignore = q{ALTER TABLE x SET (on_conflict = 'ignore')};
 like(told("BEGIN; CREATE TABLE x ($_->[0]) USING bifang; $_->[1]; ROLLBACK"), $_->[2], $_->[3]) for
 	[ 'id int', $feed, qr/^\s*$/, 'a plain feed gets no message' ],
-	[ q{cur text DEFAULT 'EUR'}, $feed, qr/WARNING:  the default of column "cur" does not apply.*create_feed/s, 'a default' ],
-	[ 'id int', "$feed; ALTER TABLE x ALTER id SET DEFAULT 1", qr/WARNING:  the default of column "id"/, 'one that comes later' ],
 	[ 'id int, g int GENERATED ALWAYS AS (id) STORED', $feed, qr/ERROR:  "x" has a generated column.*create_feed/s, 'a generated column' ],
-	[ 'id int', "CREATE TRIGGER r BEFORE INSERT ON x FOR EACH ROW EXECUTE FUNCTION suppress_redundant_updates_trigger(); $feed",
-		qr/WARNING:  the triggers of "x" do not fire/, 'a trigger' ],
+	(map { [ 'id int', $_, qr/ERROR:  trigger "r" cannot fire.*create_feed/s, 'a trigger' ] } "$trigger; $feed", "$feed; $trigger",
+		"$trigger; ALTER TABLE x DISABLE TRIGGER r; $feed; SELECT bifang.ingest('x'); ALTER TABLE x ENABLE TRIGGER r"),
+	(map { [ 'id int PRIMARY KEY', $_, qr/ERROR:  option "on_conflict" cannot apply/, 'on_conflict' ] } "$ignore; $feed", "$feed; $ignore"),
 	[ 'id int', feed_of('x', 'k', q{topic 'misspelt'}), qr/WARNING:  feed "x_k" cannot be read: .*no such topic/, 'a misspelt topic' ],
 	[ 'id int', "CREATE SERVER k2 FOREIGN DATA WRAPPER bifang_fdw OPTIONS (format 'kafka', brokers '127.0.0.1:1'); $feed; " . feed_of('x', 'k2', q{topic 'a'}),
 		qr/ERROR:  "x_k2" and "x_k" both feed/, 'the same topic name on a second server' ],

@@ -65,9 +65,9 @@ like(sql("BEGIN; $_->[0]; ROLLBACK"), $_->[1], $_->[2]) for
 	[ q{CREATE TABLE h (); ALTER FOREIGN TABLE a_topic INHERIT h; TABLE a}, qr/^55000: .* no lake table to feed/, 'two parents' ],
 	[ q{CREATE FOREIGN TABLE twice () INHERITS (a) SERVER k OPTIONS (topic 'a', feeds_parent 'true'); TABLE a}, qr/^42710/, 'one topic twice' ],
 	[ q{CREATE ROLE r; GRANT ALL ON a, a_topic TO r; SET LOCAL ROLE r; SELECT bifang.ingest('a')}, qr/^42501/, 'who does not own the table' ],
-	[ q{ALTER FOREIGN TABLE a RENAME value TO v}, qr/^2BP01/, 'a name that records lack' ],
+	[ q{ALTER FOREIGN TABLE a RENAME value TO v; SELECT count(v) FROM a}, qr/^153$/, 'but not a name that records lack' ],
 	[ q{ALTER FOREIGN TABLE a_topic ALTER value OPTIONS (column_name 'value'); ALTER FOREIGN TABLE a RENAME value TO v; SELECT count(v) FROM a},
-		qr/^153$/, 'unless the feed keeps the old one' ],
+		qr/^153$/, 'nor if the feed has an option for it' ],
 	[ q{CREATE TABLE top (value text) PARTITION BY LIST (value); ALTER TABLE top ATTACH PARTITION a DEFAULT; TABLE top}, qr/^0A000/, 'a partition' ],
 	[ q{SET LOCAL bifang.create_on_ddl = off; ALTER FOREIGN TABLE a ADD g int GENERATED ALWAYS AS (1) STORED; TABLE a_topic}, qr/^0A000/, 'generated columns' ],
 	[ q{SELECT bifang.set_property('a', 'bifang.topic.a', NULL)}, qr/^22023/, 'a mark by hand' ];
@@ -76,10 +76,8 @@ like(sql("BEGIN; $_->[0]; ROLLBACK"), $_->[1], $_->[2]) for
 
 peer('produce a 1 2 x');
 is(sql(q{BEGIN; CREATE ROLE owner; ALTER FOREIGN TABLE a OWNER TO owner; ALTER FOREIGN TABLE a_topic OWNER TO owner;
-	CREATE FUNCTION fail() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE division_by_zero; END';
-	CREATE TRIGGER t BEFORE INSERT ON a FOR EACH ROW EXECUTE FUNCTION fail();
 	ALTER FOREIGN TABLE a ADD CHECK (current_user = 'owner' AND set_config('work_mem', '77kB', false) <> '') NO INHERIT NOT VALID;
-	SELECT bifang.ingest('a'), current_setting('work_mem') <> '77kB'; ROLLBACK}), '2|t', 'no trigger fires; constraints run as the owner and leave no setting');
+	SELECT bifang.ingest('a'), current_setting('work_mem') <> '77kB'; ROLLBACK}), '2|t', 'constraints run as the owner and leave no setting');
 like(sql(q{BEGIN; ALTER FOREIGN TABLE a ADD CHECK (value = '') NOT VALID; SELECT bifang.ingest('a'); ROLLBACK}), qr/^23514/, 'and they hold');
 
 # ---- two at once, and a crash
@@ -213,6 +211,15 @@ is(accepted(), "20\n220", 'goes on at the mark');
 sql(q{SELECT bifang.ingest('y', accept_loss => true)});
 anew('0 99 old', '0 5 new', '1 99 old', '1 21 new');
 like(sql(q{SELECT bifang.ingest('y')}), qr/^55000: .*: partition 0 was truncated/, 'the loss of one partition leaves the others watched');
+
+# The mock keeps only 5 MB of a partition, so the feed can begin at its start, behind offset 0.
+peer('create z 1', 'produce z 0 80 old 99000');
+sql(q{CREATE FOREIGN TABLE z (value text) SERVER lake; CREATE FOREIGN TABLE z_topic () INHERITS (z) SERVER k OPTIONS (topic 'z', feeds_parent 'true');
+	SELECT bifang.seek_feed('z_topic', 0)});
+cmp_ok(sql(q{SELECT offsets[1] FROM bifang.feeds WHERE topic = 'z'}), '>', 0, 'a feed has no record before its offset');
+peer('renew', 'create z 1', 'produce z 0 100 new');
+like(sql($_), qr/^55000: .*partition 0 was made again/, "so a topic with one is another topic: $_") for 'TABLE z', q{SELECT bifang.ingest('z')};
+is(sql(q{SELECT bifang.ingest('z', accept_loss => true)}), 100, 'which is read from its start');
 
 $_->quit for $session, $other;
 $node->stop;

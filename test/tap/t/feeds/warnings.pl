@@ -20,22 +20,21 @@ sub ingested
 
 fed('times', 1, 'at timestamptz', undef, q{, value 'json', bad_records 'skip'});
 fed('avro', 1, 'i int', undef, q{, value 'avro', value_framing 'confluent', value_schema '{"type": "record", "name": "r", "fields": [{"name": "i", "type": "int"}]}'});
-fed('keyed', 1, 'id int', 'id', q{, value 'json'});
+fed('keyed', 1, 'id int', 'id', q{, value 'json', bad_records 'skip'});
 start_worker($node);
 
 ingested('times', [ undef, '{"at": 1700000000000}' ]);
 is(shown('times'), q{}, 'good records give no warning');
-ingested('times', [ undef, '{"at": 1700000000}' ]);
+ingested('times', [ undef, '{"at": 1700000000000, "more": 1}' ]);
 ingested('times', [ undef, '{"at": 1700000000000}' ]);
-like(shown('times'), qr/^column "at" has numbers that look like seconds.*"unit"/, 'a time in seconds, with its hint, also after the next ingest');
-ingested('times', ([ undef, '{"at": 1700000000}' ], [ undef, 'bad' ]) x $_) for 2, 3;
-is(join(q{ }, sort(shown('times') =~ /(like seconds|(?<=\d )bad records)/g)), 'bad records like seconds', 'each warning shows once');
+like(shown('times'), qr/^records .* no column reads: "more".*"ignored_members"/, 'a new member, with its hint, also after the next ingest');
+ingested('times', ([ undef, 'bad' ], [ undef, '{"at": 1700000000000, "more": 1}' ]) x $_) for 2, 3;
+is(join(q{ }, sort(shown('times') =~ /(no column reads|(?<=\d )bad records)/g)), 'bad records no column reads', 'each warning shows once');
 
-ingested('avro', [ undef, "\0\0\0\0\1\2" ], [ undef, "\0\0\0\0\2\2" ]);
-like(shown('avro'), qr/^records have the schema ids 1 and 2/, 'a second schema id');
-sql(q{SELECT bifang.forget_warnings('avro')});
-ingested('avro', [ undef, "\0\0\0\0\3\2" ]);
-like(shown('avro'), qr/^records have the schema ids 2 and 3/, 'another id in an ingest of its own');
+ingested('avro', [ undef, "\0\0\0\0\1\2" ]);
+send_to('avro', [ undef, "\0\0\0\0\2\2" ]);
+like(sql('TABLE avro'), qr/records have the schema ids 1 and 2/, 'a second schema id fails a query');
+ok($node->poll_query_until('postgres', q{SELECT alert = 'stopped' AND failing ~ 'schema ids 1 and 2' FROM bifang.lag WHERE table_name = 'avro'}), 'and stops the feed');
 
 fed('sparse', 1, 'id int, rare int', undef, q{, value 'json'});
 ingested('sparse', [ undef, '{"id": 1}' ]);
@@ -45,7 +44,7 @@ ingested('sparse', [ undef, '{"id": 2}' ]);
 is(shown('sparse'), q{}, 'which the next worker does not say again');
 
 send_to('keyed', [ 2, '{"id": 1}' ], [ 2, undef ]);
-ok($node->poll_query_until('postgres', q{SELECT warnings ~ 'tombstones' AND warned_at <= now() FROM bifang.lag WHERE table_name = 'keyed'}), 'tombstones that are ignored');
+ok($node->poll_query_until('postgres', q{SELECT warnings ~ 'bad record' AND warned_at <= now() FROM bifang.lag WHERE table_name = 'keyed'}), 'tombstones that are skipped');
 unlike(slurp_file($node->logfile), qr/WARNING/, 'the log has only what log_min_messages asks for');
 
 is(sql(q{CREATE ROLE r; SET ROLE r; SELECT count(warnings) FROM bifang.lag; RESET ROLE}), 0, 'a role that may not read the table sees none');

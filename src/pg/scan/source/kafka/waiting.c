@@ -15,6 +15,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/catalog/waiting_records.h"
+#include "pg/scan/source/records.h"
 #include "pg/server/cache.h"
 #include "pg/server/dump_script.h"
 #include "pg/server/encoding.h"
@@ -192,6 +193,9 @@ bifang_feed_waiting(const BifangOptions *o, const BifangWorklist *w)
 	if (!bifang_feed_mark(o, w->snap, &mark) || bifang_is_dumping() ||
 		bifang_waiting_records_are_excluded(o->relid, w->snap))
 		return nothing;
+	bifang_feed_check_mark(o, &mark);
+	if (mark.past.has_schema_ids && w->own != NULL)
+		bifang_records_continue(w, mark.past.schema_ids);
 	pin = bifang_pin_get(w->snap, key, &bytes);
 	if (pin != NULL)
 		return *(BifangTopicView *) memcpy(&view, pin, sizeof view);

@@ -9,6 +9,8 @@
  *   - It has looked at the topic's ends every few seconds, and none has moved back.
  *   - No record before the ingest offset is newer than the last ingest. That is a search by time,
  *     which transfers no record. It finds a topic that was made again between two looks.
+ *   - Searches for the time of a checked probe record, and for the next millisecond, give the same
+ *     offsets as before. That finds such a topic also if all its timestamps are old.
  *
  * Where one of them fails, the probe record decides again.
  */
@@ -28,6 +30,15 @@ typedef struct Partition
 	bool is_checked;
 } Partition;
 
+/* A record's time, and what the searches for it have answered. */
+typedef struct Anchor
+{
+	bool is_set;
+	int32 partition;
+	int64_t time_ms;
+	int64_t offsets[2];
+} Anchor;
+
 typedef struct Watch
 {
 	Oid feed;
@@ -35,6 +46,7 @@ typedef struct Watch
 	uint64 connects; /* bifang_kafka_connects() when it began */
 	int64 looked_us; /* by watch_clock() */
 	int64 since_ms;	 /* what was ingested had been written before this time */
+	Anchor anchor;
 	int32 n;
 	Partition partitions[FLEXIBLE_ARRAY_MEMBER];
 } Watch;
@@ -110,6 +122,41 @@ waits(const BfKafkaMoment *m, const BifangFeedMark *mark, int32 p)
 	return m->ends[p] > (p < mark->n ? mark->offsets[p] : 0);
 }
 
+static Anchor
+search_anchor(BifangAsking *a, int32 partition, int64 time_ms)
+{
+	Anchor found = {true, partition, time_ms};
+
+	for (int i = 0; i < (int) lengthof(found.offsets); i++)
+		BIFANG_CALL_OF(a->topic.name, bf_kafka_offsets, a->topic.client, a->topic.name, partition,
+					   1, time_ms + i, &found.offsets[i]);
+	return found;
+}
+
+static bool
+anchor_holds(BifangAsking *a, const Anchor *anchor)
+{
+	return anchor->is_set && memcmp(search_anchor(a, anchor->partition, anchor->time_ms).offsets,
+									anchor->offsets, sizeof anchor->offsets) == 0;
+}
+
+/* The probe records of the partitions in which records wait have just been checked. */
+static void
+set_anchor(BifangAsking *a, const BifangFeedMark *mark, Watch *w)
+{
+	for (int32 p = 0; p < mark->n && !w->anchor.is_set; p++)
+	{
+		const BfKafkaWitness probe = bf_ingest_probe_record(mark, p);
+		int64_t time_ms = -1;
+
+		if (probe.partition >= 0 && waits(&a->topic.m, mark, p))
+			BIFANG_CALL_OF(a->topic.name, bf_kafka_time_at, a->topic.client, a->topic.name, p,
+						   probe.offset, &time_ms);
+		if (time_ms >= 0 && time_ms < PG_INT64_MAX)
+			w->anchor = search_anchor(a, p, time_ms);
+	}
+}
+
 /* Returns the mark without the probe records of the partitions that `w` still believes in. */
 static BifangFeedMark
 mark_to_check(BifangAsking *a, const BifangFeedMark *mark, Watch *w)
@@ -120,9 +167,10 @@ mark_to_check(BifangAsking *a, const BifangFeedMark *mark, Watch *w)
 	doubted.witnesses = bifang_copy_bytes(mark->witnesses, (Size) w->n * sizeof *mark->witnesses);
 	BIFANG_CALL_OF(a->topic.name, bf_kafka_offsets, a->topic.client, a->topic.name, 0, w->n,
 				   w->since_ms, newer);
+	w->anchor.is_set = anchor_holds(a, &w->anchor);
 	for (int32 p = 0; p < w->n; p++)
 	{
-		w->partitions[p].is_checked &= a->topic.m.ends[p] >= mark->offsets[p] &&
+		w->partitions[p].is_checked &= w->anchor.is_set && a->topic.m.ends[p] >= mark->offsets[p] &&
 									   (newer[p] < 0 || newer[p] >= mark->offsets[p]);
 		if (w->partitions[p].is_checked)
 			doubted.witnesses[p] = "";
@@ -160,6 +208,7 @@ bifang_watch_continue(BifangAsking *a, const BifangFeedMark *mark, bool thorough
 		w->partitions[p].is_checked |= thorough || waits(m, mark, p);
 		w->partitions[p].end = Max(w->partitions[p].end, m->ends[p]);
 	}
+	set_anchor(a, mark, w);
 	w->feed = a->o->relid;
 	w->topic = pstrdup(a->o->topic);
 	w->connects = bifang_kafka_connects();

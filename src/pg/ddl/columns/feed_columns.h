@@ -1,0 +1,22 @@
+/*
+ * pg/ddl/columns/feed_columns.h: lets the feeds that inherit from a lake table read the records
+ * from before a change of its columns.
+ *
+ *   RENAME   the feed's column gets the option former_names
+ *   ADD      a feed of change events gets the stored rows' value as the option if_absent
+ *   DROP     a feed of change events gets the name and the time in its option ignored_members
+ */
+#ifndef BIFANG_PG_DDL_COLUMNS_FEED_COLUMNS_H
+#define BIFANG_PG_DDL_COLUMNS_FEED_COLUMNS_H
+
+#include "postgres.h"
+
+#include "nodes/parsenodes.h"
+
+/* Before the table's column is renamed. */
+extern void bifang_feed_columns_rename(Oid relid, const char *column);
+/* After the command has changed the foreign table, which had `n_before` attributes. Refuses a new
+ * column whose values the records cannot have. */
+extern void bifang_feed_columns_follow(const AlterTableStmt *command, Oid relid, int n_before);
+
+#endif
