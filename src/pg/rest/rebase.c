@@ -85,7 +85,8 @@ check_contested(const Rebasing *b, const BfReconciled *rows)
 	const Published ours = published_changes(b);
 
 	for (const BfFileRows *of = rows->contested; of != NULL; of = of->next)
-		if (rows->engine_updates || b->engine_appends || count_taken(b, ours.updates, of) > 0 ||
+		if (rows->engine_updates || (b->engine_appends && bf_rows_cardinality(&of->rows) > 0) ||
+			count_taken(b, ours.updates, of) > 0 ||
 			count_taken(b, ours.deletes, of) < bf_rows_cardinality(&of->rows))
 			bifang_rest_refuse(
 				b->request,
