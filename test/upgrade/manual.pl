@@ -12,6 +12,8 @@ plan skip_all => 'needs the last release: make test-upgrade' if !is_last($versio
 
 # Each step is a page, a text on it, and what the changelog has a user add after that text.
 my @steps = (
+	# The option check_commits is gone.
+	[ 'rest-catalog.md', 'ADD CHECK (score BETWEEN 1 AND 5)', '; -- ' ],
 	# A remote server's role needs SELECT.
 	[ 'other-engines.md', 'GRANT USAGE ON FOREIGN SERVER lake TO reporting;', 'GRANT SELECT ON events TO reporting;' ],
 	# Only a table's owner gives it a second name.

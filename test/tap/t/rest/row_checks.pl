@@ -111,6 +111,14 @@ like(failure('TABLE small'), qr/duplicate\ key\ [(]id[)]=[(]1[)]/x, 'UPDATE repa
 like(failure("BEGIN; DELETE FROM small WHERE v = 2; TABLE small; ROLLBACK; TABLE small"), qr/\A[^\n]*duplicate\ key[^\n]*\nHINT[^\n]*\z/x, 'a repair that is rolled back is none');
 is(sql('DELETE FROM small WHERE v = 2; SELECT sum(v) FROM small; SELECT count(*) FROM bifang.suspect_commit'), "19\n0", 'after the repair, one query ends the checks');
 
+# Release 0.6 has accepted a row that violates a check.
+sql('CREATE FOREIGN TABLE old (id int, v int, s text) SERVER lake');
+only('old', '(1, -1), (2, 2)');
+sql(q{ALTER TABLE old ADD CONSTRAINT old CHECK (v > 0) NOT VALID; UPDATE pg_constraint SET convalidated = true WHERE conname = 'old';
+	CREATE FUNCTION end_update(text) RETURNS void LANGUAGE C STRICT AS 'bifang_fdw', 'bifang_end_update'; SELECT end_update(extversion) FROM pg_extension WHERE extname = 'bifang_fdw'});
+like(failure('TABLE old'), qr/violates\ check\ constraint\ "old"/x, 'after the update, its queries fail');
+is(sql('SET constraint_exclusion = on; DELETE FROM old WHERE v < 0; SELECT id FROM old'), 2, 'until the row is deleted');
+
 # Another lake table takes the name for which a foreign table waits.
 my $names = 0;
 

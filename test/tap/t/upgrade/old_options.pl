@@ -48,13 +48,13 @@ sub old_options
 {
 	my ($database) = @_;
 
-	return sql(q{SELECT count(*) FROM (SELECT ftoptions FROM pg_foreign_table UNION ALL SELECT srvoptions FROM pg_foreign_server) o WHERE o::text ~ 'compatibility|logical_files'}, $database);
+	return sql(q{SELECT count(*) FROM (SELECT ftoptions FROM pg_foreign_table UNION ALL SELECT srvoptions FROM pg_foreign_server) o WHERE o::text ~ 'check_commits|compatibility|logical_files'}, $database);
 }
 
 sql(readers($dir, 'r') . q{CREATE ROLE backup LOGIN; GRANT USAGE ON SCHEMA r TO backup; GRANT SELECT ON twin, ptwin TO backup; INSERT INTO t (i) VALUES (1);
 	GRANT SELECT ON ALL TABLES IN SCHEMA bifang TO backup; GRANT SELECT ON ALL SEQUENCES IN SCHEMA bifang TO backup});
 is(readings($node, 'postgres', 'r'), $OF_THIRD, 'new tables have the current rules');
-like(said($_), qr/invalid\ option/x, "refused: $_") for q{ALTER SERVER lake OPTIONS (ADD compatibility '0.2')}, q{ALTER TABLE t SET (logical_files = 'branch')},
+like(said($_), qr/invalid\ option/x, "refused: $_") for q{ALTER SERVER lake OPTIONS (ADD compatibility '0.2')}, q{ALTER TABLE t SET (logical_files = 'branch')}, q{ALTER TABLE t SET (check_commits)},
 	q{IMPORT FOREIGN SCHEMA public FROM SERVER lake INTO r OPTIONS (compatibility '0.2')};
 
 # ---- dumps without an option
@@ -80,7 +80,7 @@ sql(qq{CREATE SERVER files FOREIGN DATA WRAPPER bifang_fdw;
 	CREATE FOREIGN TABLE titled (i int) SERVER lake OPTIONS (format 'csv', location '$dir/a.csv');
 	UPDATE pg_foreign_table SET ftoptions = ftoptions || '{compatibility=0.2}' WHERE ftrelid::regclass::text ~ '^r[.]';
 	UPDATE pg_foreign_table SET ftoptions = ftoptions || '{compatibility=0.4}' WHERE ftrelid = 'titled'::regclass;
-	UPDATE pg_foreign_table SET ftoptions = ftoptions || '{compatibility=0.2,logical_files=branch}' WHERE ftrelid = 't'::regclass;
+	UPDATE pg_foreign_table SET ftoptions = ftoptions || '{compatibility=0.2,logical_files=branch,check_commits=true}' WHERE ftrelid = 't'::regclass;
 	UPDATE pg_foreign_server SET srvoptions = '{compatibility=0.2,logical_files=private}' WHERE srvname = 'files'});
 like(said("TABLE $_"), qr/rules\ of\ release\ 0[.]2.*HINT:\ \ Run\ ALTER\ EXTENSION/sx, "$_ does not read other rows before the update") for qw(r.folder r.records by_server);
 is(sql(q{ALTER FOREIGN TABLE t OPTIONS (ADD freshness '10'); SELECT i FROM t}), 1, 'a lake table works');
