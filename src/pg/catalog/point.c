@@ -26,7 +26,7 @@
 #include "pg/catalog/tables/catalog_reads.h"
 #include "pg/catalog/tables/ownership.h"
 #include "pg/catalog/travel.h"
-#include "pg/catalog/work/suspects.h"
+#include "pg/catalog/tables/suspects.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"

@@ -5,7 +5,7 @@
 #include "iceberg/serve/validate.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/walls.h"
-#include "pg/catalog/work/suspects.h"
+#include "pg/catalog/tables/suspects.h"
 #include "pg/dml/constraints/unchecked.h"
 #include "pg/outside/internal.h"
 

@@ -17,7 +17,7 @@
 #include "iceberg/table/table.h"
 #include "pg/catalog/cache.h"
 #include "pg/catalog/store/access.h"
-#include "pg/catalog/work/suspects.h"
+#include "pg/catalog/tables/suspects.h"
 #include "pg/ddl/tables/automatic.h"
 #include "pg/dml/change/turn.h"
 #include "pg/dml/constraints/commits.h"

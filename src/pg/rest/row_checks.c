@@ -6,7 +6,7 @@
  */
 #include "pg/rest/internal.h"
 
-#include "pg/catalog/work/suspects.h"
+#include "pg/catalog/tables/suspects.h"
 #include "pg/dml/constraints/commits.h"
 
 static void

@@ -26,7 +26,7 @@
 #include "pg/catalog/partition_changes.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/creators.h"
-#include "pg/catalog/work/suspects.h"
+#include "pg/catalog/tables/suspects.h"
 #include "pg/catalog/work/work.h"
 #include "pg/ddl/tables/fixed_time.h"
 #include "pg/ddl/tables/names.h"

@@ -27,7 +27,7 @@
 #include "pg/catalog/tables/candidates.h"
 #include "pg/catalog/tables/creators.h"
 #include "pg/catalog/tables/walls.h"
-#include "pg/catalog/work/suspects.h"
+#include "pg/catalog/tables/suspects.h"
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
 

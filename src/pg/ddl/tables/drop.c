@@ -28,7 +28,7 @@
 #include "pg/catalog/cache.h"
 #include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/dropped.h"
-#include "pg/catalog/work/suspects.h"
+#include "pg/catalog/tables/suspects.h"
 #include "pg/catalog/work/warnings.h"
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/last_file.h"

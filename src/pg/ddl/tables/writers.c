@@ -24,7 +24,7 @@
 #include "pg/catalog/tables/bound.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/catalog/work/feed_statements.h"
-#include "pg/catalog/work/suspects.h"
+#include "pg/catalog/tables/suspects.h"
 #include "pg/convert/declared.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/server/host.h"

@@ -1,5 +1,5 @@
 /*
- * pg/dml/change/kept_values.c: see variant_types.h.
+ * pg/dml/change/kept_values.c: see kept_values.h.
  */
 #include "pg/dml/change/kept_values.h"
 

@@ -18,7 +18,7 @@
 #include "pg/catalog/store/access.h"
 #include "pg/catalog/tables/ownership.h"
 #include "pg/catalog/travel.h"
-#include "pg/catalog/work/suspects.h"
+#include "pg/catalog/tables/suspects.h"
 #include "pg/dml/constraints/file_checks.h"
 #include "pg/dml/keys/engine_keys.h"
 #include "pg/dml/keys/keys.h"

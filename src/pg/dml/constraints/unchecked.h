@@ -3,8 +3,8 @@
  *
  * They come from an outside catalog, with an imported table's identifier fields, with a lake table
  * that takes the name for which a foreign table waits, or from before
- * release 0.7, and are recorded in pg/catalog/work/suspects.h. A query checks them before it reads
- * the table, and fails if one violates a constraint. The first check that passes deletes the
+ * release 0.7, and are recorded in pg/catalog/tables/suspects.h. A query checks them before it
+ * reads the table, and fails if one violates a constraint. The first check that passes deletes the
  * record. UPDATE and DELETE of the table make no check, because they are the repair.
  */
 #ifndef BIFANG_PG_DML_CONSTRAINTS_UNCHECKED_H

@@ -11,7 +11,7 @@
 
 #include "pg/catalog/key/runs.h"
 #include "pg/catalog/log/ledgers.h"
-#include "pg/catalog/work/suspects.h"
+#include "pg/catalog/tables/suspects.h"
 #include "pg/convert/typemap.h"
 #include "pg/server/encoding.h"
 #include "pg/server/lists.h"

@@ -1,12 +1,12 @@
 /*
- * pg/catalog/work/suspects.h: rows of bifang.suspect_commit: the tables with rows of other engines
- * that nobody has compared with the constraints yet (pg/dml/constraints/unchecked.h).
+ * pg/catalog/tables/suspects.h: rows of bifang.suspect_commit: the tables with rows of other
+ * engines that nobody has compared with the constraints yet (pg/dml/constraints/unchecked.h).
  *
  * A row says where to look: in the data files that were added with its sequence number or later,
  * which includes every compaction of them. It is deleted when a check of those files passes.
  */
-#ifndef BIFANG_PG_CATALOG_WORK_SUSPECTS_H
-#define BIFANG_PG_CATALOG_WORK_SUSPECTS_H
+#ifndef BIFANG_PG_CATALOG_TABLES_SUSPECTS_H
+#define BIFANG_PG_CATALOG_TABLES_SUSPECTS_H
 
 #include "postgres.h"
 

@@ -1,7 +1,7 @@
 /*
- * pg/catalog/work/suspects.c: see suspects.h.
+ * pg/catalog/tables/suspects.c: see suspects.h.
  */
-#include "pg/catalog/work/suspects.h"
+#include "pg/catalog/tables/suspects.h"
 
 #include "access/xact.h"
 
