@@ -61,7 +61,7 @@ CREATE TABLE borrowing (id of_superuser) USING bifang;
 SELECT bifang.create_mirror('source', 'mirror', 'lake');
 GRANT INSERT ON borrowing TO ann;
 SQL
-sql("CREATE FOREIGN TABLE listed (list checked[], k checked) SERVER lake OPTIONS (format 'csv', location '$dir')");
+sql("CREATE FOREIGN TABLE listed (list checked[], k checked) SERVER lake OPTIONS (format 'csv', location '$dir/**/*.csv')");
 is(runners() =~ s/ann//rx, q{}, 'creating the tables');
 
 sub add_rows
