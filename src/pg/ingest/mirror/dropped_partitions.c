@@ -66,7 +66,7 @@ bifang_kept_rows_choose(BifangMirror *m)
 }
 
 void
-bifang_kept_rows_warn(Oid target)
+bifang_kept_rows_note_loss(Oid target)
 {
 	if (bifang_mirror_keeps_rows(target))
 		bifang_fault_note(target, "may lack the last changes of a dropped partition");
@@ -137,7 +137,7 @@ has_rows(Oid target, const BfSourceShape *shape, const char *condition)
 /* Only its bounds tell that a row is a kept one. So a copy keeps what the mirror has got within
  * them from another partition, such as the default one. */
 bool
-bifang_warn_of_shared_bounds(Oid target, const BifangPlan *p, const List *leaves)
+bifang_note_shared_bounds(Oid target, const BifangPlan *p, const List *leaves)
 {
 	const char *bounds = bifang_bounds_of_all(p->shape, leaves, target);
 	const char *shared = psprintf("(%s) AND (%s)", p->kept, bounds != NULL ? bounds : "true");
@@ -160,7 +160,7 @@ bifang_kept_rows_admit(BifangPlan *p, Oid target, Oid leaf)
 
 		p->kept = BIFANG_TEXT(bf_kept_reattach, p->kept, leaf, replaced);
 		bifang_bounds_delete(psprintf(BF_KEPT_WITHOUT, replaced, p->kept), p->shape, target);
-		(void) bifang_warn_of_shared_bounds(target, p, list_make1_oid(leaf));
+		(void) bifang_note_shared_bounds(target, p, list_make1_oid(leaf));
 	}
 	if (condition != NULL && bf_kept_may_overlap(p->kept, condition) &&
 		!has_rows(target, p->shape, condition))
@@ -237,7 +237,7 @@ bifang_kept_rows_take(BifangMirror *m, BifangPlan *p)
 
 	keep_dropped_since(m, p);
 	if (p->kept != kept_before)
-		bifang_kept_rows_warn(m->target);
+		bifang_kept_rows_note_loss(m->target);
 	if (p->kept == NULL)
 		return NULL;
 	bifang_foreach (BifangPlannedColumn, column, p->columns)
@@ -259,7 +259,7 @@ bifang_kept_rows_take(BifangMirror *m, BifangPlan *p)
 			(bifang_mirror_shape(m) != NULL &&
 			 bf_shape_leaf(bifang_mirror_shape(m), p->shape->leaves[i].relid) == NULL))
 			bifang_kept_rows_admit(p, m->target, p->shape->leaves[i].relid);
-	(void) bifang_warn_of_shared_bounds(m->target, p, doubtful_leaves(m, p));
+	(void) bifang_note_shared_bounds(m->target, p, doubtful_leaves(m, p));
 	t.rows = bifang_inbox_new();
 	initStringInfo(&t.message);
 	rel = table_open(m->target, NoLock);

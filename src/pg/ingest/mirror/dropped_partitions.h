@@ -8,7 +8,7 @@
 
 #include "pg/ingest/mirror/internal.h"
 
-/* Warns, and returns true, if rows kept of dropped partitions lie within these leaves' bounds. */
-extern bool bifang_warn_of_shared_bounds(Oid target, const BifangPlan *p, const List *leaves);
+/* Notes a fault, and returns true, if kept rows lie within these leaves' bounds. */
+extern bool bifang_note_shared_bounds(Oid target, const BifangPlan *p, const List *leaves);
 
 #endif

@@ -129,7 +129,7 @@ finish_table(void *arg)
 		bifang_target_find_fields(f->plan, f->mirror->target);
 	/* A new leaf may have the rows of a dropped one. Without a key, a whole copy matches them. */
 	if (f->plan->key == NIL && f->plan->kept != NULL && f->leaves.added != NIL &&
-		bifang_warn_of_shared_bounds(f->mirror->target, f->plan, f->leaves.added))
+		bifang_note_shared_bounds(f->mirror->target, f->plan, f->leaves.added))
 		f->is_outdated =
 			bifang_bounds_of_some(f->plan->shape, f->leaves.added, f->mirror->target) != NULL;
 	bifang_become_again(before);

@@ -333,7 +333,7 @@ extern bool bifang_writers_need_commit(const BifangRun *r, BifangMirror *m);
  */
 extern void bifang_kept_rows_choose(BifangMirror *m);
 /* Notes that changes of a dropped partition may be missing, if the mirror keeps such rows. */
-extern void bifang_kept_rows_warn(Oid target);
+extern void bifang_kept_rows_note_loss(Oid target);
 extern bool bifang_mirror_keeps_rows(Oid target);
 /*
  * Saves the rows kept of dropped partitions before a copy, with the source's new columns.

@@ -52,7 +52,7 @@ drop_leaves(BifangMirror *m, BifangPlan *p, const List *dropped)
 /* Another server sends a detached table's changes like those that it had as a partition. Once the
  * table is dropped, nothing tells whether it was detached first. */
 static void
-warn_of_detached(const BifangRun *r, const BifangMirror *m, const List *kept)
+note_detached(const BifangRun *r, const BifangMirror *m, const List *kept)
 {
 	bifang_foreach_oid (leaf, bifang_set_is_local(r->set) ? NIL : kept)
 		if (leaf != m->source && (m->held_bytes > 0 || bifang_inbox_has(r->upstream->inbox, leaf)))
@@ -99,7 +99,7 @@ static void
 clear_new_bounds(BifangMirror *m, const BifangPlan *p, const List *leaves, const char *condition)
 {
 	if (p->kept != NULL)
-		(void) bifang_warn_of_shared_bounds(m->target, p, leaves);
+		(void) bifang_note_shared_bounds(m->target, p, leaves);
 	bifang_bounds_delete(p->kept != NULL ? psprintf("(%s) AND (%s) IS NOT TRUE", condition, p->kept)
 										 : condition,
 						 p->shape, m->target);
@@ -160,13 +160,13 @@ bifang_partitions_follow(const BifangRun *r, BifangMirror *m, BifangPlan *p, Bif
 		(p->key != NIL && may_share_keys(r, m, dropped)) ||
 		(gone != NIL && (old->hides_truncate || p->shape->hides_truncate ||
 						 bifang_shape_member(p->shape->json, "detaching") != NULL)))
-		bifang_kept_rows_warn(m->target);
+		bifang_kept_rows_note_loss(m->target);
 	/* A vague leaf keeps its old rows while it waits for its copy. */
 	vague = out->is_routed ? bifang_leaves_without_bounds(old, m->has.pending, m->target) : NIL;
 	dropped = list_concat(dropped, list_difference_oid(vague, after));
 	/* Dropped leaves come first, because another leaf may have taken over their keys. */
 	out->counted = dropped != NIL && drop_leaves(m, p, dropped) && !out->is_routed ? dropped : NIL;
-	warn_of_detached(r, m, m->ends ? stayed : out->counted);
+	note_detached(r, m, m->ends ? stayed : out->counted);
 	if (out->is_routed)
 		copied_again = plan_routing(m, p, gone, stayed, out);
 	out->counted = list_concat(out->counted, list_difference_oid(stayed, copied_again));
