@@ -166,7 +166,7 @@ bfi_flat_column_learn(BfiFlatColumn *c, const BfiLayout *layout, BfError *err)
 static BfiFlatValues *
 values_of(const BfiFlatColumn *c)
 {
-	return (BfiFlatValues *) (void *) c->put.source->seen;
+	return (BfiFlatValues *) (void *) ((char *) c->put.source - offsetof(BfiFlatValues, source));
 }
 
 static BfStatus
