@@ -129,7 +129,7 @@ rounds_decimal(const BfiScalar *s, const BfField *f)
 static bool
 rounds_float(const BfiScalar *s, float stored)
 {
-	double exact;
+	double exact = 0;
 	BfVector wide = {
 		.type = BF_TYPE(FLOAT64), .storage = BF_STORE_F64, .capacity = 1, .data.f64 = &exact};
 	int64_t power;
@@ -144,7 +144,7 @@ rounds_time(const BfiMemberColumn *c, const BfiScalar *s, const BfField *f)
 {
 	const bool is_date = f->type.kind == BF_KIND_DATE;
 	const BfiTimeRules rules = {.unit = s->unit, .zones = c->zones, .decimals = 6};
-	int64_t micros;
+	int64_t micros = 0;
 	BfVector wide = {.type = is_date ? BF_TYPE(TIMESTAMP) : f->type,
 					 .storage = BF_STORE_I64,
 					 .capacity = 1,
