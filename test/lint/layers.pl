@@ -30,6 +30,7 @@ my %library = (
 	'jansson.h' => qr/^(avro|net|store|iceberg|catalogs|rest)$/,
 	'stdatomic.h' => qr/^(base|avro|net|store|parquet|read|engine|scan)$/,
 	(map { $_ => qr/^net$/ } qw(librdkafka/rdkafka.h curl/curl.h expat.h)),
+	'iconv.h' => qr/^io$/,
 	'xxhash.h' => qr/^(base|read|engine|log|parquet)$/,
 	(map { $_ => qr/^codec$/ } qw(zlib.h zstd.h zstd_errors.h lz4.h lz4frame.h snappy-c.h brotli/decode.h)));
 

@@ -17,7 +17,10 @@ my %prefix = (
 
 except('src/parquet/encoding/encoding.h: a macro that declares what is elsewhere',
 	'src/rest/program/main.c: main lacks the prefix of its layer',
-	'src/pg/rest/request.h: json_object lacks the prefix of its layer');
+	'src/pg/rest/request.h: json_object lacks the prefix of its layer',
+	map { "src/pg/server/walkers.h: $_ lacks the prefix of its layer" }
+		qw(expression_tree_walker query_tree_walker raw_expression_tree_walker range_table_entry_walker
+		expression_tree_mutator query_tree_mutator range_table_mutator));
 
 # Declared where they are defined, since the server or libFuzzer looks for them by name.
 my %elsewhere = ('src/pg/entry/module.c' => '_PG_init', 'test/fuzz/libfuzzer.c' => 'LLVMFuzzerTestOneInput');

@@ -100,6 +100,8 @@ change(3);
 is(read_on_standby(), all('refused'), 'after the update, it refuses');
 switch_to($standby, 'today');
 is(read_on_standby(), all('same'), 'until it is upgraded');
+# The update leaves the check of a table's constraints to its first query.
+$primary->safe_psql('postgres', "SELECT count(*) FROM ${_}_between") for qw(plain keyed);
 is(stored("${_}_between"), stored("${_}_updated"), "a $_ table from before the update is stored as one from after it") for qw(plain keyed);
 $_->stop for $standby, $primary;
 done_testing();

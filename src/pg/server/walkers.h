@@ -18,21 +18,14 @@
 #define expression_tree_walker(node, f, ...) \
 	expression_tree_walker(node, BIFANG_WALKER(f), __VA_ARGS__)
 #define query_tree_walker(node, f, ...) query_tree_walker(node, BIFANG_WALKER(f), __VA_ARGS__)
-#define range_table_walker(node, f, ...) range_table_walker(node, BIFANG_WALKER(f), __VA_ARGS__)
 #define range_table_entry_walker(node, f, ...) \
 	range_table_entry_walker(node, BIFANG_WALKER(f), __VA_ARGS__)
-#define query_or_expression_tree_walker(node, f, ...) \
-	query_or_expression_tree_walker(node, BIFANG_WALKER(f), __VA_ARGS__)
 #define raw_expression_tree_walker(node, f, ...) \
 	raw_expression_tree_walker(node, BIFANG_WALKER(f), __VA_ARGS__)
-#define planstate_tree_walker(node, f, ...) \
-	planstate_tree_walker(node, BIFANG_WALKER(f), __VA_ARGS__)
 #define expression_tree_mutator(node, f, ...) \
 	expression_tree_mutator(node, BIFANG_MUTATOR(f), __VA_ARGS__)
 #define query_tree_mutator(node, f, ...) query_tree_mutator(node, BIFANG_MUTATOR(f), __VA_ARGS__)
 #define range_table_mutator(node, f, ...) range_table_mutator(node, BIFANG_MUTATOR(f), __VA_ARGS__)
-#define query_or_expression_tree_mutator(node, f, ...) \
-	query_or_expression_tree_mutator(node, BIFANG_MUTATOR(f), __VA_ARGS__)
 #endif
 
 #endif

@@ -17,6 +17,7 @@
 #include "pg/server/cursor.h"
 #include "pg/server/custom.h"
 #include "pg/server/lists.h"
+#include "pg/server/roles.h"
 #include "pg/server/walkers.h"
 
 typedef BifangTopNode State;
@@ -118,16 +119,17 @@ build_deferred(BifangEngine *e)
 {
 	MemoryContext old = MemoryContextSwitchTo(e->cxt);
 	const int jit_flags = e->estate->es_jit_flags;
-	Oid user;
-	int context;
+	const bool is_other = GetUserId() != e->starter;
+	BifangIdentitySwitch fetcher = {0};
 
-	GetUserIdAndSecContext(&user, &context);
-	SetUserIdAndSecContext(e->starter, context | SECURITY_LOCAL_USERID_CHANGE);
+	if (is_other)
+		fetcher = bifang_become_role(e->starter);
 	e->estate->es_jit_flags = 0;
 	bifang_foreach (State, s, e->unbuilt)
 		build_operators(s);
 	e->estate->es_jit_flags = jit_flags;
-	SetUserIdAndSecContext(user, context);
+	if (is_other)
+		bifang_become_again(fetcher);
 	e->unbuilt = NIL;
 	e->settings = present_settings();
 	MemoryContextSwitchTo(old);
