@@ -78,6 +78,9 @@ CALL put('ice/data/part-0.parquet', 'SELECT 1 AS id');
 CALL shell('cd read_folders && mkdir delta/orders/_delta_log hudi/.hoodie ice/metadata && touch ice/metadata/v1.metadata.json');
 SELECT p, split_part(failure(format('SELECT ids(%L)', p)), ' DETAIL', 1)
 FROM unnest('{delta, delta/orders, delta/orders/d=1, delta/*/*/*.parquet, delta/orders/d=1/part-0.parquet, hudi, ice, ice/data}'::text[]) p;
+CALL put('survey/data/part-0.parquet', 'SELECT 1 AS id');
+CALL shell('cd read_folders && mkdir survey/metadata && touch survey/metadata/survey.metadata.json');
+SELECT ids('survey/data');
 SELECT failure($$SELECT ids('delta')$$), ids('delta', $$, raw_files 'true'$$);
 SELECT left(failure($$SELECT imported('delta/orders')$$), 40), left(failure($$SELECT imported('ice')$$), 31);
 CALL shell('cd read_folders && ln -s delta/orders/d=1 dlink && mkdir flink && ln -s ../delta/orders/d=1/part-0.parquet flink/');

@@ -41,6 +41,8 @@ make_environment() {
 	once make_installer "$installer" 'pip>=25.1'
 	"$python" -m venv --without-pip "$1"
 	"$installer/bin/pip" --python "$1" install -q --disable-pip-version-check --no-compile "${@:2}"
+	# Spark's workers would take the python3 of the path, which can be another version.
+	echo 'import os, sys; os.environ.setdefault("PYSPARK_PYTHON", sys.executable)' >"$(echo "$1"/lib/python3.*/site-packages | cut -d' ' -f1)/spark_workers.pth"
 }
 
 once make_environment "$@"

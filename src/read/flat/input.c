@@ -49,6 +49,18 @@ encoding_of(const BfiTextInput *in)
 	return in->options->encoding;
 }
 
+/* In UTF-16, a line of ASCII has a zero in each pair of bytes. Returns NULL for other text. */
+static const char *
+encoding_of_zeros(const BfiTextInput *in)
+{
+	const uint8_t *p = in->pos;
+
+	if (bfi_input_left(in) < 4 || (p[0] == 0) == (p[1] == 0) || (p[0] == 0) != (p[2] == 0) ||
+		(p[1] == 0) != (p[3] == 0))
+		return NULL;
+	return p[0] == 0 ? "UTF-16BE" : "UTF-16LE";
+}
+
 /* Appends the raw bytes to the window, except for a character that is not complete yet. */
 static BfStatus
 convert(BfiTextInput *in, BfError *err)
@@ -152,7 +164,7 @@ BfStatus
 bfi_input_open(BfArena *a, BfSource *source, const BfFlatOptions *options, BfiTextInput *in,
 			   BfError *err)
 {
-	const char *encoding;
+	const char *encoding, *needed;
 
 	*in = (BfiTextInput){.source = source, .options = options};
 	BF_TRY(bf_file_stream_open(a, source, &in->stream, err));
@@ -160,6 +172,7 @@ bfi_input_open(BfArena *a, BfSource *source, const BfFlatOptions *options, BfiTe
 	BF_TRY(bfi_input_more(in, BF_STREAM_HEAD_BYTES, err));
 	BF_TRY(refuse_others(in, err));
 	encoding = encoding_of(in);
+	needed = encoding_of_zeros(in);
 	if (encoding != NULL)
 	{
 		BF_TRY(bf_recoder_new(a, encoding, &in->recoder, err));
@@ -171,11 +184,11 @@ bfi_input_open(BfArena *a, BfSource *source, const BfFlatOptions *options, BfiTe
 	}
 	if (bfi_input_left(in) >= 3 && memcmp(in->pos, "\xef\xbb\xbf", 3) == 0)
 		in->pos += 3;
-	if (bfi_input_left(in) < 2 || (in->pos[0] == 0) == (in->pos[1] == 0))
+	if (needed == NULL || (encoding != NULL && strcmp(encoding, needed) == 0))
 		return BF_OK;
-	bf_error(err, BF_ERR_VALUE, "the file begins with a zero byte, as text in UTF-16 does");
-	err->hint = in->pos[0] == 0 ? "Set option \"encoding\" to 'UTF-16BE'."
-								: "Set option \"encoding\" to 'UTF-16LE'.";
+	bf_error(err, BF_ERR_VALUE, "the file begins with a zero byte, as text in %s does", needed);
+	err->hint = strcmp(needed, "UTF-16BE") == 0 ? "Set option \"encoding\" to 'UTF-16BE'."
+												: "Set option \"encoding\" to 'UTF-16LE'.";
 	return bf_error_object(err, bf_source_name(source));
 }
 

@@ -58,14 +58,25 @@ search_link(const Search *s, const char *path, BfError *err)
 	return BF_OK;
 }
 
+/* Engines write v1.metadata.json, or a number or a UUID first. */
+bool
+bf_is_metadata_name(const char *name)
+{
+	const char *number = name + (name[0] == 'v');
+	const size_t n = strspn(number, "0123456789abcdef-");
+
+	return strstr(name, ".metadata.json") != NULL && number[n] == '.' &&
+		   strcspn(number, "0123456789") < n;
+}
+
 static BfStatus
 search_name(const Search *s, const char *path, BfError *err)
 {
 	const char *name = bf_path_name(path);
 	const size_t n = strlen("/metadata/");
 
-	if (s->out->format != NULL || strstr(name, ".metadata.json") == NULL ||
-		(size_t) (name - path) < n || strncmp(name - n, "/metadata/", n) != 0)
+	if (s->out->format != NULL || !bf_is_metadata_name(name) || (size_t) (name - path) < n ||
+		strncmp(name - n, "/metadata/", n) != 0)
 		return BF_OK;
 	BF_TRY_PTR(s->arena, s->out->dir, bf_arena_strndup(s->arena, path, (size_t) (name - path) - n),
 			   err);

@@ -29,6 +29,9 @@ typedef struct BfTableMarkers
 	const char *log; /* the name that marks the table; NULL for Iceberg */
 } BfTableMarkers;
 
+/* True for the name of an Iceberg table's metadata file. */
+extern bool bf_is_metadata_name(const char *name);
+
 /* Looks for a Delta Lake, Hudi or Iceberg table, or the output of a Spark stream, in the
  * directories above the sorted paths, and above the targets of links among them. An Iceberg table
  * is recognized only if the paths include its metadata files. */

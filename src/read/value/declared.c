@@ -54,7 +54,7 @@ bf_value_read_changes(BfValueSpec *spec, BfEnvelope envelope, int32_t n_key_colu
 	const int32_t headers = bf_schema_find_name(schema, "headers");
 
 	*changes = (BfValueChanges){envelope, n_key_columns, spec->key,
-								spec->key.encoding.format == BF_VALUES_BYTES};
+								spec->key.encoding.format == BF_VALUES_BYTES, 0};
 	if (envelope != BF_ENVELOPE_NONE && headers > 0 && headers < spec->reason_field)
 		changes->headers_field = headers;
 	if (changes->guesses_key)

@@ -65,7 +65,7 @@ with_markers_above(BifangListing *listing, const char *location, List *paths)
 
 		bifang_foreach (const char, name,
 						table != NULL ? names_above(listing, psprintf("%s/metadata", table)) : NIL)
-			if (strstr(name, ".metadata.json") != NULL)
+			if (bf_is_metadata_name(name))
 				return lcons(psprintf("%s/metadata/%s", table, name), list_copy(paths));
 	}
 	return paths;

@@ -30,6 +30,7 @@ for my $encoding (qw(UTF-8 UTF-16LE UTF-16BE UTF-32LE UTF-32BE))
 	is(read_as(encode($encoding, "\x{feff}" . text_of("Zo\x{eb}")), $columns, @{$_}), row_of("Zo\x{eb}"), "the mark of $encoding decides, with (@{$_})") for [], [q{encoding 'WIN1251'}];
 }
 has(read_as(encode($_, text_of('Ann')), $columns), [ 'ERROR', qq{"encoding" to '$_'} ], "$_ without a mark names its option") for qw(UTF-16LE UTF-16BE);
+has(read_as(encode('UTF-16BE', text_of('Ann')), $columns, q{encoding 'UTF16'}), [ 'ERROR', q{'UTF-16BE'} ], '... also beside the other order of bytes');
 
 create(encode('cp932', "name,n\n" . "\x{8868}\x{6771}a,1\n" x 300_000), $columns, q{encoding 'SJIS'});
 is(said('SELECT name, count(*) FROM f GROUP BY 1'), encode('UTF-8', "\x{8868}\x{6771}a|300000"), 'characters can lie across two reads');

@@ -160,9 +160,9 @@ for my $query (q{SELECT count(*) FROM @ WHERE id <= current_setting('app.n')::in
 {
 	like_the_heap("BEGIN; SET app.n = 1; $_; SET app.n = 5; SET timezone = 'America/Lima'; FETCH ALL c") for "DECLARE c CURSOR FOR $query", "SELECT opened(\$\$$query\$\$)";
 }
-my $days = 'DECLARE c CURSOR FOR SELECT a.ts::date FROM l a JOIN l b USING (id)';
-like(output_of("BEGIN; $days; FETCH c; SET timezone = 'America/Lima'; FETCH ALL c"), qr/has\ changed\ between\ two\ fetches/x, 'a cursor gives no row of a former zone');
-unlike(output_of("BEGIN; $days; FETCH c; SET app.n = 1; MOVE ALL c"), qr/ERROR/x, 'other settings can change');
+my $days = 'DECLARE c CURSOR FOR SELECT ts::date, count(*) FROM l GROUP BY 1';
+like_the_heap(qq{BEGIN; SET app.n = 1; DECLARE c CURSOR FOR $_; MOVE 3 c; SET app.n = 5; SET timezone = 'America/Lima'; FETCH 2 c})
+	for q{SELECT (a.ts - a.id * interval '1 min')::text, current_setting('app.n') FROM @ a JOIN @ b USING (id)}, 'SELECT ts::date::text, count(*) FROM @ GROUP BY ts::date, id ORDER BY id';
 unlike(output_of("BEGIN; LOAD 'auto_explain'; SET auto_explain.log_min_duration = 0; SET auto_explain.log_analyze = on; $days; CLOSE c"), qr/ERROR|closed/x, 'a cursor need not be fetched');
 is(output_of(<<'SQL'), "c\n20000", 'the role that opens a cursor needs the privileges on its functions');
 BEGIN; CREATE FUNCTION private(int) RETURNS int STABLE LANGUAGE plpgsql AS 'BEGIN RETURN 1; END'; REVOKE ALL ON FUNCTION private FROM PUBLIC;

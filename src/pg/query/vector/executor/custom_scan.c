@@ -13,7 +13,6 @@
 #include "utils/typcache.h"
 
 #include "pg/query/vector/fragment/engine.h"
-#include "pg/query/vector/node/aggregate_cache.h"
 #include "pg/server/cursor.h"
 #include "pg/server/custom.h"
 #include "pg/server/lists.h"
@@ -103,16 +102,6 @@ build_or_defer(State *s)
 	e->starter = GetUserId();
 }
 
-static char *
-present_settings(void)
-{
-	StringInfoData text;
-
-	initStringInfo(&text);
-	bifang_group_cache_write_settings(&text);
-	return text.data;
-}
-
 /* The server checks the privileges on functions for the role that opens a cursor. */
 static void
 build_deferred(BifangEngine *e)
@@ -131,25 +120,7 @@ build_deferred(BifangEngine *e)
 	if (is_other)
 		bifang_become_again(fetcher);
 	e->unbuilt = NIL;
-	e->settings = present_settings();
 	MemoryContextSwitchTo(old);
-}
-
-static void
-check_settings(const BifangEngine *e)
-{
-	char *present = present_settings();
-
-	if (strcmp(present, e->settings) != 0)
-		ereport(
-			ERROR,
-			(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-			 errmsg("a setting such as TimeZone or DateStyle has changed between two fetches"),
-			 errdetail("The cursor computes its rows with the settings of its first fetch."),
-			 errhint(
-				 "Change the setting before the first fetch, or set bifang.vector_aggregates to "
-				 "off for this cursor.")));
-	pfree(present);
 }
 
 /* Few of its expressions ever run in the executor, so they are not compiled. */
@@ -226,8 +197,6 @@ next_chunk(State *s)
 		bf_engine_halt(core);
 		bifang_report(&err);
 	}
-	if (chunk != NULL && s->node.engine->settings != NULL)
-		check_settings(s->node.engine);
 	s->row = -1;
 	s->is_offered = false;
 	s->ended = chunk == NULL;

@@ -19,6 +19,7 @@
 #include "pg/query/planner/plan.h"
 #include "pg/query/subquery/subquery.h"
 #include "pg/server/custom.h"
+#include "pg/server/cursor.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
 
@@ -327,9 +328,10 @@ rewrite_statement(PlannedStmt *stmt, bool scrolls)
 	BifangStatement *s = bifang_statement_new(stmt);
 	Plan **top = bifang_top_of_plan(stmt);
 
-	*top = rewrite(
-		*top, (BifangNodeDemands){s, .ordered = true,
-								  .spares_sorts = bifang_stored_order && !s->has_written_order});
+	*top = rewrite(*top,
+				   (BifangNodeDemands){s, .ordered = true,
+									   .spares_sorts = bifang_stored_order && !s->has_written_order,
+									   .settings_may_change = bifang_starts_cursor()});
 	if (scrolls && !ExecSupportsBackwardScan(*top))
 		*top = bifang_material_over(*top);
 	for (int id = list_length(stmt->subplans); id > 0; id--)
@@ -337,7 +339,8 @@ rewrite_statement(PlannedStmt *stmt, bool scrolls)
 		Plan **plan = (Plan **) &lfirst(list_nth_cell(stmt->subplans, id - 1));
 		BifangNodeDemands place = {s, .ordered = true, .stops_early = true,
 								   .repeats = bms_is_member(id, stmt->rewindPlanIDs),
-								   .settings_may_change = s->whole.may_set_settings};
+								   .settings_may_change =
+									   s->whole.may_set_settings || bifang_starts_cursor()};
 
 		if (bms_is_member(id, s->shared_ctes))
 			place = (BifangNodeDemands){s, true, bms_is_member(id, s->ordered_ctes),

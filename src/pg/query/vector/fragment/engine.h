@@ -29,11 +29,10 @@ typedef struct BifangEngine
 	BfEngine *core;
 	EState *estate;
 	MemoryContext cxt;
-	List *built;	/* BifangBuilt *: all operators, each after its inputs */
-	List *streams;	/* BfStream ** of the nodes that return rows */
-	List *unbuilt;	/* BifangTopNode *: those of a cursor that wait for its first row */
-	Oid starter;	/* the role that has started the run */
-	char *settings; /* under which those nodes were built; NULL if the run is no such cursor */
+	List *built;   /* BifangBuilt *: all operators, each after its inputs */
+	List *streams; /* BfStream ** of the nodes that return rows */
+	List *unbuilt; /* BifangTopNode *: those of a cursor that wait for its first row */
+	Oid starter;   /* the role that has started the run */
 	BifangScanGroup scans;
 	bool has_parsed_times; /* the server may have cast a member such as "now" to a time */
 	MemoryContextCallback callback;

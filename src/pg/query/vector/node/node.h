@@ -55,7 +55,8 @@ typedef struct BifangNodeDemands
 	Bitmapset *unused;	/* columns that a join above does not need */
 	/* Sorts may be skipped: order matters only in that rows should keep their stored order. */
 	bool spares_sorts;
-	bool settings_may_change; /* an ancestor can change a setting between two rows of the node */
+	bool
+		settings_may_change; /* by an ancestor or a cursor's client, between two rows of the node */
 } BifangNodeDemands;
 
 /* Must the rows come in the order that the sort of a window, of DISTINCT or of groups gives them?

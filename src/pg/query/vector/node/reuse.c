@@ -4,7 +4,9 @@
  */
 #include "pg/query/vector/node/internal.h"
 
+#include "pg/expr/nodes.h"
 #include "pg/server/lists.h"
+#include "pg/server/walkers.h"
 
 /* A stable function is as good as volatile where the statement can change a setting. */
 static bool
@@ -81,22 +83,47 @@ reads_effects_ahead(const BifangSubstitute *s)
 		   bifang_columns_with_effects(s->place.statement, bifang_replaced_node(s)) != NULL;
 }
 
-/* Programs read the settings when they are compiled. A sort or a hashed grouping has read its
- * input before an ancestor gets a row, and so before the ancestor can change a setting. */
+static Node *
+without_aggregates(Node *node, void *context)
+{
+	return node != NULL && IsA(node, Aggref)
+			   ? (Node *) bifang_null_like((Expr *) node)
+			   : expression_tree_mutator(node, without_aggregates, NULL);
+}
+
+/* Does the executor read a setting for the plan after its first row? A sort, a hash table and a
+ * hashed grouping have read their input by then. */
+static bool
+reads_settings_late(BifangDependences *all, Plan *plan)
+{
+	const List *children = bifang_plan_children(plan);
+	const void *own =
+		IsA(plan, Agg) ? without_aggregates((Node *) list_make2(plan->targetlist, plan->qual), NULL)
+					   : (Node *) bifang_plan_expressions(plan);
+
+	if (!bifang_plan_dependence(all, plan).reads_settings || IsA(plan, Sort) || IsA(plan, Hash))
+		return false;
+	if (children == NIL || bifang_expression_dependence(all, own).reads_settings)
+		return true;
+	if (IsA(plan, Agg) && ((const Agg *) plan)->aggstrategy != AGG_SORTED)
+		return false;
+	bifang_foreach (Plan *, child, children)
+		if (reads_settings_late(all, *child))
+			return true;
+	return false;
+}
+
+/* Programs read the settings when they are compiled, and compute their rows ahead. */
 static bool
 outlives_settings(const BifangSubstitute *s, BifangDependence d)
 {
 	const BifangStatement *statement = s->place.statement;
-	const Plan *plan = bifang_replaced_node(s);
-	const bool reads_all =
-		IsA(plan, Sort) || (IsA(plan, Agg) && ((const Agg *) plan)->aggstrategy != AGG_SORTED);
 
 	if (!d.reads_settings || statement->whole.sets_settings || d.may_set_settings)
 		return d.reads_settings;
 	return s->place.settings_may_change &&
-		   (!reads_all || s->place.repeats ||
-			bifang_expression_dependence(statement->dependences, bifang_plan_expressions(plan))
-				.reads_settings);
+		   (s->place.repeats ||
+			reads_settings_late(statement->dependences, bifang_replaced_node(s)));
 }
 
 /* The executor's nodes differ in what they keep for the next run, and they read one row at a time.
@@ -110,7 +137,7 @@ bifang_effects_refusal(const BifangSubstitute *s)
 		bifang_plan_dependence(statement->dependences, bifang_replaced_node(s));
 
 	if (outlives_settings(s, d))
-		return "the statement can change a setting";
+		return "a setting can change between its rows";
 	if (s->place.repeats && is_volatile(statement, d))
 		return "it runs several times, and a volatile function may change its rows";
 	if (d.rehashes && has_parameters(statement, d))
