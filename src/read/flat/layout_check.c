@@ -4,6 +4,10 @@
  */
 #include "read/flat/internal.h"
 
+#include "base/ascii.h"
+
+#define UNIT_LETTERS_MAX 5
+
 static bool
 is_number(BfView text)
 {
@@ -16,27 +20,43 @@ kind_at(const BfiRecord *r, int32_t i)
 	return i < r->n ? bfi_text_kind(bfi_cell_trimmed(&r->cells[i])) : BF_KIND_NULL;
 }
 
-/* Has the first record no values, and a word above a column of numbers? */
+/* As kg or m/s, but not a postcode or a remark. */
+static bool
+is_like_unit(BfView text)
+{
+	uint32_t n_letters = 0;
+
+	for (uint32_t i = 0; i < text.len; i++)
+	{
+		if (bf_ascii_digit(text.ptr[i]))
+			return false;
+		n_letters += bf_ascii_letter(text.ptr[i]);
+	}
+	return n_letters <= UNIT_LETTERS_MAX || n_letters < text.len;
+}
+
+/* Has the first record no values, and a unit above a column of numbers, or words above several? */
 static bool
 begins_with_units(const BfFlatOptions *options, const BfiLayout *l)
 {
-	bool found = false;
+	int32_t weight = 0;
 
 	for (int32_t i = 0; l->n_sample > 1 && i < l->sample->n; i++)
 	{
+		const BfView text = bfi_cell_trimmed(&l->sample->cells[i]);
 		const BfKind own = kind_at(l->sample, i);
 		BfType below = {.kind = BF_KIND_NULL};
 
 		if (own != BF_KIND_NULL && own != BF_KIND_STRING)
 			return false;
-		for (int32_t k = 1; own == BF_KIND_STRING && k < l->n_sample; k++)
+		for (int32_t k = 1; k < l->n_sample; k++)
 			below = bf_flat_wider(below, (BfType){.kind = kind_at(&l->sample[k], i)});
-		found |= (below.kind == BF_KIND_INT64 || below.kind == BF_KIND_DECIMAL) &&
-				 !bfi_number_is_code(bfi_cell_trimmed(&l->sample->cells[i])) &&
-				 !bfi_is_null_word(bfi_cell_trimmed(&l->sample->cells[i])) &&
-				 !bfi_cell_is_null(options, &l->sample->cells[i], false);
+		if ((below.kind == BF_KIND_INT64 || below.kind == BF_KIND_DECIMAL) &&
+			own == BF_KIND_STRING && !bfi_number_is_code(text) && !bfi_is_null_word(text) &&
+			!bfi_cell_is_null(options, &l->sample->cells[i], false))
+			weight += 1 + is_like_unit(text);
 	}
-	return found;
+	return weight > 1;
 }
 
 /* As "Region,Sales,,Cost," above ",2025,2026,2025,2026". */

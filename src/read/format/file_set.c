@@ -76,8 +76,9 @@ is_about_files(const char *path)
 bool
 bf_file_has_no_rows(BfFileRef file)
 {
-	static const char *const extensions[] = {".md",	 ".rst",  ".pdf",	 ".yml", ".yaml", ".crc",
-											 ".md5", ".sha1", ".sha256", ".sig", NULL};
+	static const char *const extensions[] = {".md",	 ".rst",	  ".pdf",  ".yml",	  ".yaml",
+											 ".crc", ".md5",	  ".sha1", ".sha256", ".sig",
+											 ".ini", "Thumbs.db", NULL};
 	const size_t n = strlen(file.uri);
 	const size_t dir = (size_t) (bf_path_name(file.uri) - file.uri);
 

@@ -130,11 +130,9 @@ bifang_file_counts(const BfFileFormat *type, const char *location, BfFileRef fil
 			(errcode(ERRCODE_WRONG_OBJECT_TYPE),
 			 errmsg("file \"%s\" is not a %s file", bifang_shown(file.uri), type->name),
 			 errdetail("It is in location \"%s\", and may have rows.", bifang_shown(location)),
-			 errhint("To leave it out, set option \"location\" to a pattern that ends in "
-					 "\"**/*%s\".%s",
-					 type->extensions[0],
-					 type->is_text ? " A pattern reads the files of any extension that it names."
-								   : "")));
+			 errhint(
+				 "Move it away, begin its name with an underscore, or set option \"location\" to a "
+				 "pattern that matches exactly the files to read.")));
 	return false;
 }
 

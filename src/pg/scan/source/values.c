@@ -178,8 +178,8 @@ set_absent_value(BfValueMember *m, const char *option, Node *default_expr)
 						  "bifang.create_feed() makes. Or set the column option \"if_absent\".";
 }
 
-/* A column "value" with room for a document is meant to have all of it, and so is one that stands
- * alone. A key whose format is given is meant too. */
+/* A column "value" with room for a document is meant to have all of it, and so is a text that
+ * stands alone. A key whose format is given is meant too. */
 static void
 settle_hiding(BfValueSpec *spec, const BifangOptions *o)
 {
@@ -188,8 +188,13 @@ settle_hiding(BfValueSpec *spec, const BifangOptions *o)
 	for (int32 f = spec->reason_field + 1; f < spec->schema.n_fields; f++)
 		has_named |= spec->members[f].is_named;
 	for (int32 f = spec->reason_field + 1; f < spec->schema.n_fields; f++)
-		spec->members[f].may_hide &= has_named && !spec->members[f].of_key &&
-									 spec->schema.fields[f].type.kind == BF_KIND_STRING;
+	{
+		const BfField *field = &spec->schema.fields[f];
+		const bool is_document = field->n_children > 0 || field->type.kind == BF_KIND_JSON ||
+								 (field->type.kind == BF_KIND_STRING && !has_named);
+
+		spec->members[f].may_hide &= !spec->members[f].of_key && !is_document;
+	}
 	spec->members[spec->value.field].may_hide = false;
 	if (spec->key.field >= 0 && o->key != BF_VALUES_BYTES)
 		spec->members[spec->key.field].may_hide = false;

@@ -100,18 +100,19 @@ BfColumnSpelling
 bf_spellings_common(BfSpellings s, uint8_t delimiter)
 {
 	uint32_t all = 0;
-	bool may_have_point = false;
+	bool may_have_point = false, has_open_order = false;
 
 	for (const BfColumnSpelling *c = s.columns; delimiter != 0 && c < s.columns + s.n; c++)
 	{
 		all |= c->readings;
+		has_open_order |= (c->readings & (ORDERS | BF_READS_EITHER_FIRST)) == BF_READS_EITHER_FIRST;
 		may_have_point |=
 			(c->readings & (BF_READS_COMMA | BF_READS_EITHER_POINT)) == BF_READS_EITHER_POINT;
 	}
 	if (may_have_point && delimiter != ';')
 		all |= all & BF_READS_COMMA ? BF_READS_POINT : 0;
 	return (BfColumnSpelling){.decimal_separator = value_of(all & SEPARATORS),
-							  .date_order = value_of(all & ORDERS)};
+							  .date_order = has_open_order ? NULL : value_of(all & ORDERS)};
 }
 
 /* ---- the notice ---- */

@@ -121,6 +121,9 @@ for my $case ([ 'timestamp', 'timestamptz', '"2020-01-01T00:00:00Z"', '"2020-01-
 	like(sql(qq{SELECT "$name" FROM h_$name}), qr/has its own/, '... nor in a query of that column alone');
 	goes_on("h_$name", qq{ALTER FOREIGN TABLE h_${name}_topic ALTER "$name" OPTIONS (member '$name')}, "(1,$value)", '... and an option reads it');
 }
+fed('sensors', 1, 'id int, value float8', undef, q{, value 'json'});
+stops('sensors', [ [ 'k', '{"id": 1, "value": 2.5}' ] ], qr/has its own value.*HINT: .*"member"/s, 'a number called value names that option too');
+goes_on('sensors', q{ALTER FOREIGN TABLE sensors_topic ALTER value OPTIONS (member 'value')}, '(1,2.5)', '... which reads it');
 fed('repeated', 1, 'key text, "offset" bigint', undef, q{, value 'json'});
 becomes('repeated', [ [ 'k', '{"key": "k"}' ] ], '(k,0)', 'a value may repeat its key');
 send_to('repeated', [ 'l', '{"place": 9}' ]);

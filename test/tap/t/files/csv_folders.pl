@@ -46,7 +46,7 @@ sub folder
 # ---- files that do not belong together
 
 my $sale = "id,amount\n1,10\n";
-is(folder({ 'a.csv' => $sale, 'empty.dat' => q{}, $_ => "About the files\nMade each night\n" }, q{}), '(1,10)', "$_ is skipped") for qw(README.txt README.md LICENSE readme a.csv.sha256);
+is(folder({ 'a.csv' => $sale, 'empty.dat' => q{}, $_ => "About the files\nMade each night\n" }, q{}), '(1,10)', "$_ is skipped") for qw(README.txt README.md LICENSE readme a.csv.sha256 Thumbs.db desktop.ini);
 for my $other (qw(2.csv.bz2 3.dat))
 {
 	like(folder({ 'a.csv' => $sale, $other => $sale }, $_), qr/\A[^\n]*ERROR:.*\Q$other\E"[ ]is[ ]not[ ]a[ ]CSV[ ]file.*HINT:.*"location"/sx, "$other is refused for ($_)") for q{}, 'id int, amount int';

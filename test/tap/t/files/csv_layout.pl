@@ -114,6 +114,7 @@ has(create("x y\n1.5 2\n3 4\n", q{}), [ 'ERROR', q{"delimiter" to ' '} ], 'numbe
 is(read_as(qq{"mpg";"cyl"\n"Mazda";21;6\n"Fiat";32;4\n}, q{}) . said('SELECT column_1 FROM f WHERE cyl = 4'), 'Mazda|21|6;Fiat|32|4Fiat', "R's row names are a column");
 is(read_as("Measured on Monday, 5 January, by the lab\nx,y\n1,2\n3,4\n5,6\n", q{}), '1|2;3|4;5|6', 'a title can have more commas than the header');
 
+is(read_as("name,zip\nAnn,SW1A\nBob,12345\nCy,23456\n", q{}), 'Ann|SW1A;Bob|12345;Cy|23456', 'a postcode above numbers is no unit');
 my $stray = qq{id\ttitle\n1\t"Heroes\n2\tLow\n3\tSingle 12"\n4\tEnd\n};
 has(read_as($stray, 'id int, title text'), [ 'ERROR', 'line 2', '"quote"' ], 'two stray quotes in a TSV file join no rows');
 is(read_as($stray, q{}, q{quote ''}), '1|"Heroes;2|Low;3|Single 12";4|End', '... where the option says that they are characters');
@@ -165,7 +166,7 @@ for my $case (
 	[ 'a repeated header of two lines', 'a|b;c|d', "id,k\nno,km\na,b\nid,k\nno,km\nc,d\n", q{}, q{header '2'} ],
 	[ 'a quoted title', 'Ann|Oslo;Bo|Rome', qq{"Report"\n"name","city"\n"Ann","Oslo"\n"Bo","Rome"\n}, q{} ],
 	[ 'a quoted label', 'x|y|5.5', qq{"Account","123"\n\n"a","b","amount"\n"x","y","5.5"\n}, q{} ],
-	[ 'a header above short records', 'Ann|unknown|;Bo|5|;Cy|6|', "name,age,note\nAnn,unknown\nBo,5\nCy,6\n", q{}, q{missing_columns 'null'}, q{header 'true'} ],
+	[ 'a header above short records', 'Ann|unknown|;Bo|5|;Cy|6|', "name,age,note\nAnn,unknown\nBo,5\nCy,6\n", q{}, q{missing_columns 'null'} ],
 	[ '... in quotes', '5|;6|', qq{"a"\t"b"\n"5"\n"6"\n}, q{}, q{missing_columns 'null'} ],
 	[ 'a short record has no say', '2|2.5|a;3|1250|b', "id;x;y\n1;1.5\n2;2,5;a\n3;1.250;b\n", 'id int, x numeric, y text', $skip ],
 	[ 'a number against the option', '2|2.5', qq{id,x\n1,"1,5"\n2,2.5\n}, 'id int, x numeric', $skip, q{decimal_separator '.'} ],
@@ -198,7 +199,7 @@ for my $case (
 	[ [ 'line 3', '"skip_lines"' ], $groups, 'id int, name text, km int', q{header '2'} ],
 	[ [ 'line 3', 'counted an empty line' ], "id,k\n\nno,km\n1,12\n2,13\n", 'id text, k text', q{header '2'} ],
 	[ [ 'line 2', 'can be a row' ], "id,k\n2,6\n3,7\n", $pair, q{header '2'} ],
-	[ [ 'line 2', '"header"' ], "name,age,note\nAnn,unknown\nBo,5\nCy,6\n", q{} ],
+	[ [ 'line 2', '"skip_lines"' ], "name,age,note\nAnn,unknown\nBo,5\nCy,6\n", q{} ],
 	[ [ 'another decimal separator', '"decimal_separator"' ], qq{id,x\n1,"1,5"\n2,2.5\n4,1.250\n}, 'id int, x numeric', $skip ],
 	[ [ 'another order', '"date_order"' ], "id,d\n1,13/01/2026\n2,01/14/2026\n", 'id int, d date', $skip ],
 	[ ['3 fields instead of 2'], qq{"a","b"\n"1",5,6\n"2",7\n"3",8,9\n"4",1,2\n}, q{}, $skip ],
