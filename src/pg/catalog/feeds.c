@@ -8,7 +8,6 @@
 #include "catalog/pg_trigger.h"
 #include "catalog/pg_type.h"
 #include "commands/trigger.h"
-#include "common/hashfn.h"
 #include "storage/lmgr.h"
 #include "utils/builtins.h"
 #include "utils/json.h"
@@ -353,26 +352,51 @@ bifang_feed_check_mark(const BifangOptions *feed, const BifangFeedMark *mark)
 
 /* ---- expired rows ---- */
 
-static uint32
-expiry_rule(const BifangOptions *table)
+static Datum
+age_of(const BifangOptions *table)
 {
-	const char *rule = psprintf("%s %s", table->retention, table->retention_column);
+	return DirectFunctionCall3(interval_in, CStringGetDatum(table->retention),
+							   ObjectIdGetDatum(InvalidOid), Int32GetDatum(-1));
+}
 
-	return hash_bytes((const unsigned char *) rule, (int) strlen(rule)) | 1;
+static int64
+seconds_of(Datum age, Timestamp from)
+{
+	const Datum to = DirectFunctionCall2(timestamp_pl_interval, TimestampGetDatum(from), age);
+
+	return (DatumGetTimestamp(to) - from) / USECS_PER_SEC;
+}
+
+/* The noted time, or an earlier one if the retention has become longer since. Rows before it are
+ * too old whichever column tells their age. DT_NOBEGIN: there is none. */
+static Timestamp
+expired_before(const BifangOptions *table, const BifangFeedPast *past)
+{
+	const Timestamp noted = past->expired_before;
+	Datum age, then;
+
+	if (past->expiry_rule == 0 || table->retention == NULL || !IS_VALID_TIMESTAMP(noted))
+		return DT_NOBEGIN;
+	age = age_of(table);
+	if (seconds_of(age, noted) <= past->expiry_rule)
+		return noted;
+	then = TimestampGetDatum(noted + past->expiry_rule * USECS_PER_SEC);
+	return Min(noted, DatumGetTimestamp(DirectFunctionCall2(timestamp_mi_interval, then, age)));
 }
 
 void
 bifang_feeds_note_expiry(const BifangOptions *table, int64 table_id, Timestamp before)
 {
+	const int64 seconds = seconds_of(age_of(table), before);
+
 	bifang_foreach (BifangFeedState, s, bifang_feed_states(table_id, NULL))
 	{
 		BifangFeedMark mark = bifang_feed_mark_parse(s->offsets, s->topic);
 
-		if (mark.n == 0 ||
-			(mark.past.expiry_rule == expiry_rule(table) && mark.past.expired_before >= before))
+		if (mark.n == 0 || expired_before(table, &mark.past) >= before)
 			continue;
 		mark.past.expired_before = before;
-		mark.past.expiry_rule = expiry_rule(table);
+		mark.past.expiry_rule = (uint32) Min(Max(seconds, 1), PG_UINT32_MAX);
 		s->offsets = bifang_feed_mark_text(&mark);
 		bifang_feed_state_store(s);
 	}
@@ -382,10 +406,10 @@ BifangExpiry
 bifang_feed_expiry(Oid relid, const BifangFeedPast *past)
 {
 	const BifangOptions *table = past->expiry_rule != 0 ? options_of(relid) : NULL;
-	BifangExpiry e = {.before = TimestampGetDatum(past->expired_before)};
+	const Timestamp before = table != NULL ? expired_before(table, past) : DT_NOBEGIN;
+	BifangExpiry e = {.before = TimestampGetDatum(before)};
 
-	if (table == NULL || table->retention == NULL || table->retention_column == NULL ||
-		past->expiry_rule != expiry_rule(table) || !IS_VALID_TIMESTAMP(past->expired_before))
+	if (TIMESTAMP_IS_NOBEGIN(before) || table->retention_column == NULL)
 		return e;
 	e.attnum = get_attnum(relid, table->retention_column);
 	e.type = e.attnum > 0 ? getBaseType(get_atttype(relid, e.attnum)) : InvalidOid;

@@ -113,7 +113,7 @@ typedef struct BifangExpiry
 /* Notes in the marks of the table's feeds that its retention deletes the rows before that time. The
  * caller holds bifang_lock_feeds. */
 extern void bifang_feeds_note_expiry(const BifangOptions *table, int64 table_id, Timestamp before);
-/* A change of the retention's options voids what was noted. */
+/* A retention that has become longer since takes back a part of what was noted. */
 extern BifangExpiry bifang_feed_expiry(Oid relid, const BifangFeedPast *past);
 /* The condition in SQL that these rows meet. */
 extern char *bifang_expiry_condition(Oid relid, const BifangFeedPast *past);

@@ -235,7 +235,7 @@ put_member(BfValueDecoder *d, const BfiMemberColumn *c, BfiPlace found, int32_t 
 
 	if (s->top == NULL)
 		return bfi_column_put(c, row, err);
-	if (d->survey.has_former_names &&
+	if ((d->survey.has_former_names || d->spec->ignored_members != NULL) &&
 		bfi_survey_is_taken(&d->survey, (int32_t) (c->vector - d->vectors)))
 		return put_absent(d, c, row, err);
 	s->search.row_first = c->member->in_row;
@@ -453,7 +453,7 @@ advance(BfValueDecoder *d, bool *has_row, BfError *err)
 static BfStatus
 survey_row(BfValueDecoder *d, BfError *err)
 {
-	if (d->spec->ignored_members != NULL)
+	if (d->survey.has_former_names || d->spec->ignored_members != NULL)
 		bfi_survey_time(&d->survey, d->value,
 						d->in->timestamp != NULL ? d->in->timestamp[d->record] : -1);
 	if (d->survey.has_former_names)

@@ -36,7 +36,7 @@ typedef struct BfIngestPast
 	BfEventTrust *trust;
 	bool has_schema_ids;
 	int64_t schema_ids[2];
-	/* A retention has deleted the rows before this time. `expiry_rule` is a hash of its options; 0:
+	/* A retention has deleted the rows before this time. `expiry_rule` is its age in seconds; 0:
 	 * none has. */
 	int64_t expired_before;
 	uint32_t expiry_rule;

@@ -360,8 +360,9 @@ typedef struct BfiSurvey
 	const BfValueSurvey *to; /* borrowed */
 	BfiPath *own;			 /* by field: the path that its column declares */
 	BfiPath *paths;			 /* by field: that one, or the former name that the row has */
+	int32_t *chosen;		 /* by field: the place of that name in `former_names`; -1: its own */
 	bool has_former_names;
-	int64_t time_ms; /* of the row, if members are ignored */
+	int64_t time_ms; /* of the row, if members are ignored or have former names */
 	bool reads_all;	 /* a column has the whole row */
 	uint64_t shapes[BFI_SURVEY_SHAPES];
 } BfiSurvey;
@@ -372,7 +373,7 @@ extern BfStatus bfi_survey_init(BfArena *a, const BfValueSpec *spec, const BfVal
 extern void bfi_survey_time(BfiSurvey *s, const BfiSource *value, int64_t record_ms);
 /* Sets `paths` for the source's row. */
 extern void bfi_survey_names(BfiSurvey *s, const BfiSource *value);
-/* Is the row's member of this column's name that of another column, which had the name before? */
+/* Is the row's member of this column's name that of a column which had the name before? */
 extern bool bfi_survey_is_taken(const BfiSurvey *s, int32_t field);
 /* Reports the unread members of the source's row, or refuses them in a change event. */
 extern BfStatus bfi_survey_row(BfiSurvey *s, BfiSource *value, BfError *err) BF_MUST_CHECK;

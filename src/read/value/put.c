@@ -334,15 +334,19 @@ put_leaf(const BfiMemberColumn *c, BfiPlace p, const BfField *f, BfVector *v, in
 /* ---- nodes ---- */
 
 /* Debezium writes a JSON column as a string. An event may have no schema that says so, and
- * MariaDB's does not. */
+ * MariaDB's does not. The value of an absent member has that form too, so that it can be JSON's
+ * null. */
 static BfStatus
 open_json_string(const BfiMemberColumn *c, BfiPlace *p, BfError *err)
 {
 	BfiSource *s = c->source;
 	const BfJsonNode *root;
 	BfView text;
+	const bool may_be_quoted = p->document == &s->fallback
+								   ? c->field->type.kind == BF_KIND_JSON
+								   : c->member->in_row && p->document == &s->document;
 
-	if (!c->member->in_row || p->node->kind != BF_JSON_STRING || p->document != &s->document ||
+	if (!may_be_quoted || p->node->kind != BF_JSON_STRING ||
 		bfi_connect_logical(*p).kind != BF_KIND_NULL)
 		return BF_OK;
 	BF_TRY(bfi_json_string(s->of_batch, p->node, &text, err));

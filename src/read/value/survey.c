@@ -2,7 +2,8 @@
  * read/value/survey.c: compares the members of a row with the names that the columns read; see
  * internal.h.
  *
- *   - A column's former name is read where a record still has it.
+ *   - A column's former name is read where a record still has it. If several columns have had a
+ *     name, the row's other members tell whose it is, or else the row's time.
  *   - An unread member is reported (BfValueSurvey). In a change event it is a column that the table
  *     lacks, and stops the feed.
  *   - An absent member is doubtful if an unread one may be it under another name.
@@ -18,18 +19,15 @@
 
 #define LISTED_BYTES_MAX 160
 #define TIME_DIGITS 13
+#define NO_TIME (INT64_MAX - 1)
+#define OWN_NAME (-1)
+#define RENAMES_IN_CHAIN_MAX 8
 
 static bool
 is_named(const char *name, BfView member)
 {
 	return name != NULL && strlen(name) == member.len &&
 		   bf_ascii_same_bytes(name, (const char *) member.ptr, member.len);
-}
-
-static BfView
-view_of(const char *name)
-{
-	return (BfView){(const uint8_t *) name, (uint32_t) strlen(name)};
 }
 
 static bool
@@ -74,6 +72,7 @@ bfi_survey_init(BfArena *a, const BfValueSpec *spec, const BfValueSurvey *to, Bf
 	*s = (BfiSurvey){.spec = spec, .to = to};
 	BF_NEW(a, s->own, spec->schema.n_fields, err);
 	BF_NEW(a, s->paths, spec->schema.n_fields, err);
+	BF_NEW(a, s->chosen, spec->schema.n_fields, err);
 	for (int32_t f = spec->reason_field + 1; f < spec->schema.n_fields; f++)
 	{
 		const BfValueMember *m = &spec->members[f];
@@ -99,16 +98,34 @@ bfi_survey_time(BfiSurvey *s, const BfiSource *value, int64_t record_ms)
 		s->time_ms = record_ms;
 }
 
-/* A time in milliseconds behind an ignored name is that of the last row which may have it. */
+/* In a list of names, a time in milliseconds behind a name tells until when it had that meaning. */
+static int64_t
+time_in(const char *item)
+{
+	int64_t ms;
+
+	return item != NULL && strlen(item) == TIME_DIGITS &&
+				   bf_ascii_number((const uint8_t *) item, TIME_DIGITS, INT64_MAX, &ms) ==
+					   TIME_DIGITS
+			   ? ms
+			   : NO_TIME;
+}
+
 static bool
 has_passed(const BfiSurvey *s, const char *item)
 {
-	int64_t until_ms;
+	return s->time_ms > time_in(item);
+}
 
-	return item != NULL && strlen(item) == TIME_DIGITS &&
-		   bf_ascii_number((const uint8_t *) item, TIME_DIGITS, INT64_MAX, &until_ms) ==
-			   TIME_DIGITS &&
-		   s->time_ms > until_ms;
+/* Did the name belong, at the row's time, to a column that was dropped later? */
+static bool
+is_dropped(const BfiSurvey *s, const char *member)
+{
+	for (char *const *name = s->spec->ignored_members; name != NULL && *name != NULL; name++)
+		if (bf_ascii_same(*name, member) && time_in(name[1]) != NO_TIME && s->time_ms >= 0 &&
+			!has_passed(s, name[1]))
+			return true;
+	return false;
 }
 
 static bool
@@ -165,43 +182,122 @@ bfi_member_of_row(const BfiSource *value, BfiPlace p)
 	return row != NULL && p.node > row && p.node < row + row->n_nodes;
 }
 
-/* A column that was dropped may have left its name to this one, and then its member is ignored. */
+/* A column's names are numbered from the newest, OWN_NAME, to the oldest. */
 static char *
-former_name_in(const BfiSurvey *s, int32_t f, const BfJsonNode *row)
+name_at(const BfiSurvey *s, int32_t f, int32_t i)
 {
-	char *const *name = s->spec->members[f].former_names;
-
-	if (name == NULL ||
-		(bfi_json_member(row, s->own[f].steps) != NULL && !is_ignored(s, view_of(s->own[f].steps))))
-		return NULL;
-	while (*name != NULL && bfi_json_member(row, *name) == NULL)
-		name++;
-	return *name;
+	return i == OWN_NAME ? s->own[f].steps : s->spec->members[f].former_names[i];
 }
 
+static int32_t
+oldest_name(const BfiSurvey *s, int32_t f)
+{
+	char *const *names = s->spec->members[f].former_names;
+	int32_t i = OWN_NAME;
+
+	while (names != NULL && names[i + 1] != NULL)
+		i++;
+	return i;
+}
+
+/* When another column took the name. Of two columns, the one with the lesser time had it first. */
+static int64_t
+taken_at(const BfiSurvey *s, int32_t f, int32_t i)
+{
+	return i == OWN_NAME ? INT64_MAX : time_in(name_at(s, f, i + 1));
+}
+
+static bool
+is_taken(const BfiSurvey *s, int32_t f, int32_t i)
+{
+	for (int32_t other = 0; other < s->spec->schema.n_fields; other++)
+		if (other != f && s->chosen[other] != OWN_NAME &&
+			taken_at(s, other, s->chosen[other]) < taken_at(s, f, i) &&
+			bf_ascii_same(name_at(s, other, s->chosen[other]), name_at(s, f, i)))
+			return true;
+	return false;
+}
+
+/* Does the row have that name, and can it mean this column? After another column has taken the
+ * name, it can only if the row has that other column under an older name. */
+static bool
+may_read(const BfiSurvey *s, const BfJsonNode *row, int32_t f, int32_t i, int32_t depth)
+{
+	const char *name = name_at(s, f, i);
+
+	if (time_in(name) != NO_TIME || bfi_json_member(row, name) == NULL)
+		return false;
+	if (taken_at(s, f, i) >= NO_TIME)
+		return !is_dropped(s, name);
+	if (s->time_ms <= taken_at(s, f, i))
+		return true;
+	for (int32_t other = 0; depth > 0 && other < s->spec->schema.n_fields; other++)
+	{
+		const int32_t oldest = other != f ? oldest_name(s, other) : OWN_NAME;
+		bool is_older = false;
+
+		for (int32_t j = OWN_NAME; oldest != OWN_NAME && j <= oldest; j++)
+		{
+			if (is_older && may_read(s, row, other, j, depth - 1))
+				return true;
+			is_older |= taken_at(s, other, j) > taken_at(s, f, i) &&
+						bf_ascii_same(name_at(s, other, j), name);
+		}
+	}
+	return false;
+}
+
+static bool
+choose_newer_name(BfiSurvey *s, const BfJsonNode *row, int32_t f)
+{
+	for (int32_t i = OWN_NAME; i < s->chosen[f]; i++)
+		if (may_read(s, row, f, i, RENAMES_IN_CHAIN_MAX) && !is_taken(s, f, i))
+		{
+			s->chosen[f] = i;
+			return true;
+		}
+	return false;
+}
+
+/* Each column begins with the oldest name that the row has, and moves on to a newer one as soon as
+ * no earlier owner reads that. */
 void
 bfi_survey_names(BfiSurvey *s, const BfiSource *value)
 {
 	const BfJsonNode *row = row_of(value);
+	const int32_t n = s->spec->schema.n_fields;
+	bool has_moved = true;
 
-	for (int32_t f = 0; f < s->spec->schema.n_fields; f++)
+	for (int32_t f = 0; f < n; f++)
 	{
-		char *former = former_name_in(s, f, row);
-
-		s->paths[f] = former != NULL ? (BfiPath){.n_steps = 1, .steps = former} : s->own[f];
+		s->chosen[f] = oldest_name(s, f);
+		while (s->chosen[f] != OWN_NAME && !may_read(s, row, f, s->chosen[f], RENAMES_IN_CHAIN_MAX))
+			s->chosen[f]--;
 	}
+	while (has_moved)
+	{
+		has_moved = false;
+		for (int32_t f = 0; f < n; f++)
+			has_moved |= choose_newer_name(s, row, f);
+	}
+	for (int32_t f = 0; f < n; f++)
+		s->paths[f] = s->chosen[f] == OWN_NAME
+						  ? s->own[f]
+						  : (BfiPath){.n_steps = 1, .steps = name_at(s, f, s->chosen[f])};
 }
 
+/* A column that was renamed to a dropped name reads it where the row has none of its former names:
+ * the source renames before the lake table does. */
 bool
 bfi_survey_is_taken(const BfiSurvey *s, int32_t field)
 {
-	if (!s->spec->members[field].is_named || s->paths[field].steps != s->own[field].steps)
+	const BfValueMember *m = &s->spec->members[field];
+
+	if (!m->is_named)
 		return false;
-	for (int32_t f = 0; f < s->spec->schema.n_fields; f++)
-		if (f != field && s->paths[f].steps != s->own[f].steps &&
-			bf_ascii_same(s->paths[f].steps, s->own[field].steps))
-			return true;
-	return false;
+	if (s->has_former_names && is_taken(s, field, s->chosen[field]))
+		return true;
+	return m->former_names == NULL && is_dropped(s, s->own[field].steps);
 }
 
 /* Fails if the row has unread members, and names the first few. */
@@ -240,6 +336,8 @@ bfi_survey_row(BfiSurvey *s, BfiSource *value, BfError *err)
 		shape = bf_hash(shape, m->name.ptr, m->name.len);
 	for (char *const *item = s->spec->ignored_members; item != NULL && *item != NULL; item++)
 		shape += has_passed(s, *item);
+	if (s->has_former_names)
+		shape = bf_hash(shape, s->chosen, (size_t) s->spec->schema.n_fields * sizeof *s->chosen);
 	if (s->shapes[shape % BFI_SURVEY_SHAPES] == shape)
 		return BF_OK;
 	if (s->spec->envelope != BF_ENVELOPE_NONE)

@@ -5,23 +5,87 @@
 
 #include "access/relation.h"
 #include "access/xact.h"
+#include "nodes/nodeFuncs.h"
 #include "rewrite/rewriteHandler.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 #include "utils/rel.h"
 
 #include "pg/catalog/feeds.h"
+#include "pg/convert/typemap.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/ddl/tables/defaults.h"
 #include "pg/scan/source/log_tables.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 
+#define TIME_DIGITS 13
+
 static char *
-list_with(const char *name, const char *others)
+time_now(void)
 {
-	return psprintf("%s%s%s", quote_identifier(name), others != NULL ? ", " : "",
-					others != NULL ? others : "");
+	return psprintf(INT64_FORMAT, bifang_host()->now_us(bifang_host()) / 1000);
+}
+
+static bool
+is_time(const char *item)
+{
+	return strlen(item) == TIME_DIGITS && strspn(item, "0123456789") == TIME_DIGITS;
+}
+
+static char *
+list_with(const char *item, const char *others)
+{
+	return psprintf("%s%s%s", is_time(item) ? item : quote_identifier(item),
+					others != NULL ? ", " : "", others != NULL ? others : "");
+}
+
+static void
+set_former_names(Oid feed, AttrNumber attnum, const char *old, const char *names)
+{
+	if (old != NULL)
+		bifang_add_column_option(feed, attnum, "former_names", NULL);
+	CommandCounterIncrement();
+	bifang_add_column_option(feed, attnum, "former_names", names);
+	CommandCounterIncrement();
+}
+
+/* Returns the list with the time behind that name, unless it has one there. */
+static char *
+list_with_time(const char *list, const char *name)
+{
+	const List *items = bifang_spelled_names(list);
+	char *rest = NULL;
+
+	for (int i = list_length(items) - 1; i >= 0; i--)
+	{
+		const char *item = list_nth(items, i);
+
+		if (strcmp(item, name) == 0 && (rest == NULL || !is_time(list_nth(items, i + 1))))
+			rest = list_with(time_now(), rest);
+		rest = list_with(item, rest);
+	}
+	return rest;
+}
+
+/* In later records, the name is that of this column, and no longer that of another. */
+static void
+take_name(Oid feed, AttrNumber taker, const char *name)
+{
+	Relation rel = relation_open(feed, NoLock);
+	const int n = RelationGetNumberOfAttributes(rel);
+
+	for (AttrNumber attnum = 1; attnum <= n; attnum++)
+	{
+		BifangColumnOptions o;
+
+		if (attnum == taker || TupleDescAttr(RelationGetDescr(rel), attnum - 1)->attisdropped)
+			continue;
+		bifang_column_options_get(feed, attnum, &o);
+		if (o.former_names != NULL)
+			set_former_names(feed, attnum, o.former_names, list_with_time(o.former_names, name));
+	}
+	relation_close(rel, NoLock);
 }
 
 static void
@@ -36,11 +100,10 @@ rename_in_feed(const BifangOptions *feed, AttrNumber attnum, const char *column)
 	bifang_column_options_get(feed->relid, attnum, &o);
 	if (o.column_name != NULL || o.member != NULL || o.key_member != NULL || o.meta != BF_FACT_NONE)
 		return;
-	if (o.former_names != NULL)
-		bifang_add_column_option(feed->relid, attnum, "former_names", NULL);
-	CommandCounterIncrement();
-	bifang_add_column_option(feed->relid, attnum, reads_member ? "former_names" : "column_name",
-							 reads_member ? list_with(column, o.former_names) : column);
+	if (reads_member)
+		set_former_names(feed->relid, attnum, o.former_names, list_with(column, o.former_names));
+	else
+		bifang_add_column_option(feed->relid, attnum, "column_name", column);
 	CommandCounterIncrement();
 }
 
@@ -52,6 +115,42 @@ bifang_feed_columns_rename(Oid relid, const char *column)
 			rename_in_feed(feed, get_attnum(feed->relid, column), column);
 }
 
+void
+bifang_feed_columns_take_name(Oid relid, const char *column, const char *new_name)
+{
+	bifang_foreach (const BifangOptions, feed, bifang_feeds_of(relid, true))
+		take_name(feed->relid, get_attnum(feed->relid, column), new_name);
+}
+
+/* A cast may depend on settings, as that of a date to a timestamptz does. */
+static Node *
+without_casts(Node *expr)
+{
+	const FuncExpr *call;
+
+	expr = strip_implicit_coercions(expr);
+	call = IsA(expr, FuncExpr) ? (FuncExpr *) expr : NULL;
+	return call != NULL && call->funcformat == COERCE_EXPLICIT_CAST
+			   ? without_casts(linitial(call->args))
+			   : expr;
+}
+
+static void
+check_type(const BifangOptions *feed, AttrNumber attnum)
+{
+	Relation rel = relation_open(feed->relid, NoLock);
+	Form_pg_attribute att = TupleDescAttr(RelationGetDescr(rel), attnum - 1);
+	BfField field = {0};
+
+	if (bifang_values_reads_member(feed, att) &&
+		bifang_type_try_member(att->atttypid, att->atttypmod, att->attndims, &field) != NULL)
+		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_DATA_TYPE),
+						errmsg("feed \"%s\" cannot read a column of type %s",
+							   RelationGetRelationName(rel), format_type_be(att->atttypid)),
+						errhint("Declare the column as numeric, text or jsonb.")));
+	relation_close(rel, NoLock);
+}
+
 static void
 follow_new_column(const AlterTableStmt *command, Relation table, AttrNumber attnum,
 				  const List *feeds)
@@ -59,8 +158,9 @@ follow_new_column(const AlterTableStmt *command, Relation table, AttrNumber attn
 	const Oid relid = RelationGetRelid(table);
 	const char *column = get_attname(relid, attnum, false);
 	Node *expr = build_column_default(table, attnum);
+	const bool is_member = expr == NULL || bifang_default_as_member(expr) != NULL;
 	const char *value =
-		expr == NULL || bifang_default_as_member(expr) != NULL
+		is_member || IsA(without_casts(expr), Const)
 			? bifang_default_as_member((Node *) bifang_added_value(command, relid, attnum))
 			: NULL;
 
@@ -76,10 +176,12 @@ follow_new_column(const AlterTableStmt *command, Relation table, AttrNumber attn
 		const AttrNumber in_feed = get_attnum(feed->relid, column);
 		BifangColumnOptions o;
 
+		check_type(feed, in_feed);
 		bifang_column_options_get(feed->relid, in_feed, &o);
-		if (feed->envelope != BF_ENVELOPE_NONE && o.if_absent == NULL)
+		if ((feed->envelope != BF_ENVELOPE_NONE || !is_member) && o.if_absent == NULL)
 			bifang_add_column_option(feed->relid, in_feed, "if_absent", value);
 		CommandCounterIncrement();
+		take_name(feed->relid, in_feed, column);
 	}
 }
 
@@ -88,12 +190,18 @@ static void
 ignore_member(Oid feed, const char *name)
 {
 	const char *others = bifang_table_option(feed, "ignored_members");
-	const int64 now_ms = bifang_host()->now_us(bifang_host()) / 1000;
 
-	bifang_set_table_option(
-		feed, "ignored_members",
-		list_with(name, psprintf(INT64_FORMAT "%s%s", now_ms, others != NULL ? ", " : "",
-								 others != NULL ? others : "")));
+	bifang_set_table_option(feed, "ignored_members",
+							list_with(name, list_with(time_now(), others)));
+}
+
+void
+bifang_feed_columns_drop(Oid relid, const char *column)
+{
+	bifang_foreach (const BifangOptions, feed, bifang_feeds_of(relid, true))
+		if (feed->envelope != BF_ENVELOPE_NONE)
+			ignore_member(feed->relid, column);
+	CommandCounterIncrement();
 }
 
 void
@@ -111,8 +219,4 @@ bifang_feed_columns_follow(const AlterTableStmt *command, Oid relid, int n_befor
 		if (!TupleDescAttr(RelationGetDescr(table), i)->attisdropped)
 			follow_new_column(command, table, (AttrNumber) (i + 1), feeds);
 	relation_close(table, NoLock);
-	bifang_foreach (const AlterTableCmd, cmd, command->cmds)
-		bifang_foreach (const BifangOptions, feed, cmd->subtype == AT_DropColumn ? feeds : NIL)
-			if (feed->envelope != BF_ENVELOPE_NONE)
-				ignore_member(feed->relid, cmd->name);
 }

@@ -4,6 +4,7 @@
  *
  *   RENAME   the feed's column gets the option former_names
  *   ADD      a feed of change events gets the stored rows' value as the option if_absent
+ *            after either, a former name that is in use again gets the time behind it
  *   DROP     a feed of change events gets the name and the time in its option ignored_members
  */
 #ifndef BIFANG_PG_DDL_COLUMNS_FEED_COLUMNS_H
@@ -15,8 +16,12 @@
 
 /* Before the table's column is renamed. */
 extern void bifang_feed_columns_rename(Oid relid, const char *column);
+/* After that call, for all columns that are renamed at once. */
+extern void bifang_feed_columns_take_name(Oid relid, const char *column, const char *new_name);
 /* After the command has changed the foreign table, which had `n_before` attributes. Refuses a new
  * column whose values the records cannot have. */
 extern void bifang_feed_columns_follow(const AlterTableStmt *command, Oid relid, int n_before);
+/* Before that column of the table is dropped. */
+extern void bifang_feed_columns_drop(Oid relid, const char *column);
 
 #endif

@@ -358,7 +358,12 @@ rename_columns(Following *f)
 		renamed = lappend(renamed, c);
 	}
 	bifang_foreach (const Column, c, renamed)
-		bifang_rename_locally(f->relid, c->att->attnum, unused_name(f, c->field));
+	{
+		const char *name = unused_name(f, c->field);
+
+		bifang_feed_columns_take_name(f->relid, get_attname(f->relid, c->att->attnum, false), name);
+		bifang_rename_locally(f->relid, c->att->attnum, name);
+	}
 }
 
 static bool

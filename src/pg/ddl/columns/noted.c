@@ -160,6 +160,23 @@ changed_relation(const Node *command, LOCKMODE *lock)
 	return ((const AlterTableStmt *) command)->relation;
 }
 
+/* DROP IF EXISTS may name a column that the table does not have. */
+static void
+tell_feeds(Oid relid, const Node *command)
+{
+	if (IsA(command, RenameStmt))
+	{
+		const RenameStmt *stmt = (const RenameStmt *) command;
+
+		bifang_feed_columns_rename(relid, stmt->subname);
+		bifang_feed_columns_take_name(relid, stmt->subname, stmt->newname);
+		return;
+	}
+	bifang_foreach (const AlterTableCmd, cmd, ((const AlterTableStmt *) command)->cmds)
+		if (cmd->subtype == AT_DropColumn && get_attnum(relid, cmd->name) > 0)
+			bifang_feed_columns_drop(relid, cmd->name);
+}
+
 /* Ordinary tables that nothing inherits from are not even locked. */
 List *
 bifang_columns_note(const Node *command)
@@ -181,8 +198,8 @@ bifang_columns_note(const Node *command)
 	if (!OidIsValid(relid))
 		return NIL;
 	relids = relation->inh ? find_all_inheritors(relid, lock, NULL) : list_make1_oid(relid);
-	bifang_foreach_oid (member, IsA(command, RenameStmt) ? relids : NIL)
-		bifang_feed_columns_rename(member, ((const RenameStmt *) command)->subname);
+	bifang_foreach_oid (member, relids)
+		tell_feeds(member, command);
 	old = MemoryContextSwitchTo(transaction_context());
 	b = palloc0(sizeof *b);
 	b->command = command;

@@ -16,6 +16,7 @@
 #include "pg/dml/apply/events.h"
 #include "pg/dml/apply/insert.h"
 #include "pg/dml/apply/key_changes.h"
+#include "pg/dml/change/statements.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/maintain/lag.h"
 #include "pg/server/attempt.h"
@@ -188,19 +189,39 @@ count_rows(BifangFeedRun *r, int64 n)
 	r->tally.n_rows += n;
 }
 
-/* Only the statement knows the rows that it makes of the records, so the expired ones are deleted
- * afterwards. A consumer then sees no change. */
 static void
-run_statement(BifangFeedRun *r, const char *expired)
+delete_expired(const BifangFeedRun *r, const char *expired, bool as_retention)
 {
 	const char *from =
 		psprintf("FROM ONLY %s WHERE %s", bifang_qualified_name(r->a->relid), expired);
-	const int64 rows = bifang_feed_run_statement(r->statement);
 
-	count_rows(r, rows);
-	if (rows > 0 && r->tally.past.expiry_rule != 0 &&
-		bifang_spi(psprintf("SELECT %s LIMIT 1", from)).n > 0)
+	if (r->tally.past.expiry_rule == 0 || bifang_spi(psprintf("SELECT %s LIMIT 1", from)).n == 0)
+		return;
+	bifang_change_expect_retention(as_retention ? r->a->relid : InvalidOid);
+	PG_TRY();
+	{
 		(void) bifang_spi(psprintf("DELETE %s", from));
+	}
+	PG_FINALLY();
+	{
+		bifang_change_expect_retention(InvalidOid);
+	}
+	PG_END_TRY();
+}
+
+/* Only the statement knows the rows that it makes of the records, so the expired ones are deleted
+ * afterwards. A consumer then sees no change. Those of other writers, which a consumer may have
+ * counted, are deleted first, and in the retention's name. */
+static void
+run_statement(BifangFeedRun *r, const char *expired)
+{
+	int64 rows;
+
+	delete_expired(r, expired, true);
+	rows = bifang_feed_run_statement(r->statement);
+	count_rows(r, rows);
+	if (rows > 0)
+		delete_expired(r, expired, false);
 }
 
 static void

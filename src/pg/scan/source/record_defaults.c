@@ -59,6 +59,10 @@ json_of(Const *value)
 									  DirectFunctionCall2(binary_encode, value->constvalue,
 														  CStringGetTextDatum("base64")),
 									  CStringGetTextDatum("\n"), CStringGetTextDatum(""))));
+	if (type == JSONOID)
+		return json_string(TextDatumGetCString(value->constvalue));
+	if (type == JSONBOID)
+		return json_string(DatumGetCString(DirectFunctionCall1(jsonb_out, value->constvalue)));
 	if (type_is_enum(type))
 		return json_string(DatumGetCString(DirectFunctionCall1(enum_out, value->constvalue)));
 	if (type_is_array(type) && ARR_NDIM(DatumGetArrayTypeP(value->constvalue)) == 0)

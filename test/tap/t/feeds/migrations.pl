@@ -66,6 +66,42 @@ send_to('again', changes('c', '{"id": 1, "v": 1}'));
 sql('ALTER TABLE again DROP v; SELECT pg_sleep(0.01)');
 stops('again', [ changes('c', '{"id": 2, "v": 2}') ], qr/offset 1: .*no column reads: v/, 'after its DROP, a member is a new one');
 
+# A record is sent either before the ALTER, or after it.
+sub reuses
+{
+	my ($name, $is_change, $columns, $before, $alter, $after, $expected, $what) = @_;
+	my $send = sub { send_to($name, $is_change ? changes('c', @_) : map { [ undef, $_ ] } @_); };
+
+	fed($name, 1, "id int, $columns", $is_change ? ('id', $debezium) : (undef, q{, value 'json'}));
+	$send->(@{$before});
+	my $said = sql(join '; ', 'SELECT FROM pg_sleep(0.01)', (map { "ALTER TABLE $name $_" } @{$alter}), 'SELECT FROM pg_sleep(0.01)');
+	$send->(@{$after});
+	return goes_on($name, 'SELECT', $said . $expected, "$name: $what");
+}
+
+for my $is_change (0, 1)
+{
+	reuses("shift$is_change", $is_change, 'price int, price_new int', [ '{"id": 1, "price": 1, "price_new": 100}', '{"id": 2, "price_old": 2, "price": 200}' ],
+		[ 'RENAME price TO price_old', 'RENAME price_new TO price' ], [ '{"id": 3, "price": 300}', '{"id": 4, "price": 4, "price_new": 400}', '{"id": 5, "price_old": 5, "price": 500}' ],
+		'(1,1,100)(2,2,200)(3,,300)(4,4,400)(5,5,500)', 'a column is renamed to the former name of another');
+	reuses("chain$is_change", $is_change, 'a int, b int, c int', [ '{"id": 1, "a": 1, "b": 2, "c": 3}', '{"id": 2, "b": 1, "c": 2, "d": 3}' ],
+		[ 'RENAME c TO d', 'RENAME b TO c', 'RENAME a TO b', 'RENAME b TO e' ], [ '{"id": 3, "a": 1, "b": 2, "c": 3}', '{"id": 4, "e": 1, "c": 2, "d": 3}' ],
+		'(1,1,2,3)(2,1,2,3)(3,1,2,3)(4,1,2,3)', 'three columns do so');
+	reuses("swapped$is_change", $is_change, 'a int, b int', ['{"id": 1, "a": 1, "b": 2}'], [ 'RENAME a TO t', 'RENAME b TO a', 'RENAME t TO b' ], ['{"id": 2, "b": 1, "a": 2}'],
+		'(1,1,2)(2,1,2)', 'two columns swap their names');
+	reuses("added$is_change", $is_change, 'v int', [ '{"id": 1, "v": 1}', '{"id": 2, "v_old": 2, "v": 20}' ], [ 'RENAME v TO v_old', 'ADD v int' ], ['{"id": 3, "v": 30}'],
+		'(1,1,)(2,2,20)(3,,30)', 'a new column gets a former name');
+}
+reuses('readded', 1, 'v text', ['{"id": 1, "v": "old"}'], [ 'DROP v', q{ADD v text DEFAULT 'new'} ], ['{"id": 2, "v": "later"}'], '(1,new)(2,later)',
+	"a new column does not get a dropped one's values");
+goes_on('readded', q{ALTER TABLE readded RENAME v TO w; SELECT FROM bifang.seek_feed('readded_topic', 0)}, '(1,new)(2,later)', '... nor after a rename and a rewind');
+reuses('undropped', 1, 'v text', ['{"id": 1, "w": "a"}'], [ 'DROP IF EXISTS w', 'ADD w text' ], ['{"id": 2, "w": "b"}'], '(1,,a)(2,,b)', 'a DROP of no column hides nothing');
+reuses("constant$_", $_, 'v int', ['{"id": 1}'],
+	[ q{ADD j jsonb NOT NULL DEFAULT 'null'}, q{ADD s jsonb DEFAULT '"1"'}, q{ADD w timestamptz DEFAULT '2024-01-01'::date} ], ['{"id": 2}'],
+	join(q{}, map { qq{($_,,null,"""1""","2024-01-01 00:00:00+00")} } 1, 2), "JSON's null and casts of constants are defaults") for 0, 1;
+like(sql("ALTER TABLE constant1 ADD t timestamptz DEFAULT $_"), qr/^0A000: .*computed default/, "but not $_") for 'current_date', q{'now'::text::timestamptz};
+like(sql('ALTER TABLE constant1 ADD m money DEFAULT 3'), qr/^HV004: .*cannot read a column of type money/, 'nor a type that no member can have');
+
 fed('part', 1, 'id int', 'id', "$debezium, ignored_members 'secret, \"Other one\"'");
 becomes('part', [ changes('c', '{"id": 1, "secret": 1, "Other one": 2}') ], '(1)', 'an option leaves members out');
 
@@ -229,9 +265,18 @@ for my $name (qw(appended keyed upserted))
 	send_to('keyed', changes('u', qq({"id": 29, "day": "$days[29][1]"}))) if $name eq 'keyed';
 	is(sql("BEGIN; SELECT FROM bifang.seek_feed('${name}_topic', 0); DELETE FROM ONLY $name; SELECT FROM bifang.ingest('$name')") . rows("ONLY $name") . sql("END; $sum"),
 		"${kept}0", '... which no rewind or update brings back');
-	is(sql("BEGIN; ALTER TABLE $name RESET (retention); SELECT FROM bifang.seek_feed('${name}_topic', 0); DELETE FROM ONLY $name; SELECT FROM bifang.ingest('$name');
-		SELECT count(*) FROM ONLY $name; ROLLBACK"), 30, '... until the retention is changed');
+	my $n = sql("SELECT count(*) FROM ONLY $name");
+	is(sql("BEGIN; ALTER TABLE $name $_->[0]; SELECT FROM bifang.seek_feed('${name}_topic', 0); DELETE FROM ONLY $name; SELECT FROM bifang.ingest('$name');
+		SELECT count(*) FROM ONLY $name") . sql('ROLLBACK'), $_->[1], "... after $_->[0], a rewind gives $_->[1] rows")
+		for [ 'RESET (retention)', 30 ], [ q{SET (retention = '5 days')}, $n ], [ q{SET (retention = '15 days')}, $n + 5 ], [ q{SET (retention = '200 years')}, 30 ],
+		$name eq 'upserted' ? () : [ 'RENAME day TO d', $n ];
 }
+
+my $weights = q{SELECT coalesce(sum(weight), 0) FROM bifang.consume(NULL::upserted, 'sums')};
+is(sql("ALTER TABLE upserted SET (worker = 'false'); INSERT INTO upserted VALUES (100, current_date - 50)") . sql($weights), 1, 'a rollup counts a late row');
+send_to('appended', [ undef, qq({"id": 101, "day": "$days[29][1]"}) ]);
+is(sql(q{SELECT FROM bifang.ingest('upserted')}) . sql($weights) . rows('(SELECT id FROM upserted WHERE id >= 100)'), '0',
+	"and keeps it when a statement's feed deletes the expired rows");
 
 # ---- in the background
 
