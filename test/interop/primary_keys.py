@@ -22,6 +22,7 @@ from pyiceberg.catalog.sql import SqlCatalog
 from pyiceberg.schema import Schema
 from pyiceberg.table import Table
 from pyiceberg.types import IntegerType, LongType, NestedField
+from sqlalchemy.exc import DBAPIError
 
 LAKE = Path(os.environ["INTEROP_DIR"]) / "keys"
 WORKLOAD = Path(__file__).parent.parent / "tap" / "keys_workload"
@@ -86,6 +87,14 @@ def random_changes(catalog: SqlCatalog) -> None:
         check(f"{name}: equality delete files", EQUALITY_DELETES in table.inspect.files()["content"].to_pylist(), False)
 
 
+def state_of_append(table: Table, key: int) -> str:
+    try:
+        table.refresh().append(arrow((key, 4)))
+    except DBAPIError as error:
+        return error.orig.pgcode
+    return "accepted"
+
+
 def their_table(catalog: SqlCatalog) -> None:
     schema = Schema(NestedField(1, "id", IntegerType(), required=True), NestedField(2, "v", LongType()), identifier_field_ids=[1])
     catalog.create_namespace_if_not_exists("theirs")
@@ -103,14 +112,14 @@ def their_table(catalog: SqlCatalog) -> None:
     expected = [(1, 1), (2, 2), (3, 3), (4, 1), (5, 2)]
     check("after their upsert and delete", sql("SELECT * FROM t WHERE id IN (1, 2, 3, 4, 5) ORDER BY 1"), expected)
 
-    table.append(arrow((3, 4)))
-    found = sql("SELECT what FROM bifang.check('t') WHERE severity = 'error'")
-    check("check tells of a doubled key", [what.split(" is ")[0] for (what,) in found], ["doubled: key (id)=(3)"])
+    check("a key that PostgreSQL has not flushed is a conflict", state_of_append(table, 3), "40001")
+    sql("SELECT bifang.flush('t')")
+    check("a flushed key is a duplicate", state_of_append(table, 3)[:2], "23")
     sql("INSERT INTO t VALUES (3, 5)")
     sql("SELECT bifang.flush('t')")
     expected[2] = (3, 5)
-    check("an upsert leaves one row of it", rows_of(table), expected)
-    check("check finds nothing then", sql("SELECT what FROM bifang.check('t') WHERE severity = 'error'"), [])
+    check("an upsert replaces it", rows_of(table), expected)
+    check("check finds nothing", sql("SELECT what FROM bifang.check('t') WHERE severity = 'error'"), [])
 
 
 def set_back(catalog: SqlCatalog) -> None:

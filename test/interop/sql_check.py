@@ -247,8 +247,15 @@ def check_rewrites():
         update.add_column("note", StringType())
         update.update_column("id", LongType())
     small = CATALOG.load_table("sales.small")
-    small.append(pa.Table.from_pylist([{"id": 2**40, "note": "wide"}], schema=small.schema().as_arrow()))
+    wide = pa.Table.from_pylist([{"id": 2**40, "note": "wide"}], schema=small.schema().as_arrow())
+    try:
+        small.append(wide)
+        said = "accepted"
+    except sqlalchemy.exc.IntegrityError as error:
+        said = str(error)
+    check("a value that the foreign table cannot show is refused", "cannot be read as type integer" in said, True)
     sql("ALTER FOREIGN TABLE small ALTER COLUMN id TYPE bigint, ADD COLUMN note text")
+    CATALOG.load_table("sales.small").append(wide)
     check("a new column and a wider one", sql("SELECT id, note FROM small WHERE id IS NOT NULL ORDER BY id"),
           [(1, None), (2, None), (10, None), (50, None), (100, None), (2**40, "wide")])
     sql("INSERT INTO small VALUES (2^41, 'ours')")

@@ -74,17 +74,18 @@ with_markers_above(BifangListing *listing, const char *location, List *paths)
 static void
 report_table(const BifangOptions *o, const BfTableMarkers *table, int elevel)
 {
-	ereport(elevel,
-			(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-			 errmsg("cannot read %s table \"%s\" as plain %s files", table->format,
-					bifang_shown(table->dir), o->format->file_format->name),
-			 table->log != NULL
-				 ? errdetail("It has \"%s\", so only some of its files count. The others hold "
-							 "deleted, outdated or repeated rows.",
-							 table->log)
-				 : 0,
-			 errhint("%sSet option \"raw_files\" to true to read all of its data files anyway.",
-					 table->log == NULL ? "Use format 'iceberg'. " : "")));
+	ereport(
+		elevel,
+		(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+		 errmsg("cannot read %s table \"%s\" as plain %s files", table->format,
+				bifang_shown(table->dir), o->format->file_format->name),
+		 table->log != NULL
+			 ? errdetail("It has \"%s\", so only some of its files count. The others hold "
+						 "deleted, outdated or repeated rows.",
+						 table->log)
+			 : 0,
+		 errhint("%sWith option \"raw_files\", a foreign table reads all of its data files anyway.",
+				 table->log == NULL ? "Use format 'iceberg'. " : "")));
 }
 
 bool
