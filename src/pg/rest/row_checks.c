@@ -18,9 +18,7 @@ check_commit(BifangRest *r, const BifangEngineCommit *commit)
 	if (v.message != NULL)
 		bifang_rest_refuse(r, v.is_race ? BF_SERVE_COMMIT_FAILED : BF_SERVE_BAD_REQUEST,
 						   "The commit to table %s.%s is refused: %s. %s", commit->row->ns,
-						   commit->row->name, v.message,
-						   v.is_race ? "Load the table again, and repeat the statement."
-									 : "Correct the rows, or drop the constraint.");
+						   commit->row->name, v.message, v.hint);
 }
 
 void

@@ -27,6 +27,7 @@
 #include "pg/catalog/tables/suspects.h"
 #include "pg/convert/declared.h"
 #include "pg/ddl/options/table_options.h"
+#include "pg/dml/constraints/unchecked.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
@@ -127,8 +128,10 @@ become_writer(const BifangOptions *o, const BifangLakeTable *row, BifangArrival 
 	if (how != BIFANG_ARRIVES_DUMPED)
 		check_key_padding(o, row);
 	bifang_writer_set(row, o->relid);
-	/* The former writer has not checked a second name's constraints. */
-	if (how == BIFANG_ARRIVES_ALTERED)
+	/* The former writer has not checked this table's constraints. CREATE validates all but NOT
+	 * NULL. */
+	if (how == BIFANG_ARRIVES_ALTERED || how == BIFANG_ARRIVES_REBOUND ||
+		(how == BIFANG_ARRIVES_NEW && bifang_may_have_nulls(o, row)))
 		bifang_suspect_store(row->id, 0);
 }
 

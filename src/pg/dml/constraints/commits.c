@@ -86,15 +86,16 @@ open_lake(void *arg)
 		bifang_lake_open(CurrentMemoryContext, o->table->location.store, o->table->metadata_path);
 }
 
-/* Returns NULL if the manifests are damaged. The commit may be a step of their cure. */
+/* Returns NULL, and sets *why, if the manifests are damaged. */
 static const BifangLake *
-readable_lake(const BfIceTable *table)
+readable_lake(const BfIceTable *table, const char **why)
 {
 	Opening o = {table};
 	ErrorData *error = bifang_attempt(open_lake, &o);
 
 	if (error != NULL && bifang_error_may_pass(error))
 		ReThrowError(error);
+	*why = error != NULL ? error->message : NULL;
 	return o.lake;
 }
 
@@ -123,6 +124,12 @@ check_rows(void *check)
 		bifang_keys_check_new(&c->key, c->commit->writer, &c->rows, c->commit->seen);
 }
 
+static BifangViolation
+race(const char *message)
+{
+	return (BifangViolation){message, "Load the table again, and repeat the statement.", true};
+}
+
 /* A constraint's code can raise any error, and a row that cannot be read meets no constraint. */
 static BifangViolation
 attempt(void (*step)(void *check), Check *c)
@@ -132,10 +139,13 @@ attempt(void (*step)(void *check), Check *c)
 	if (error == NULL)
 		return (BifangViolation){0};
 	if (error->sqlerrcode == ERRCODE_T_R_SERIALIZATION_FAILURE)
-		return (BifangViolation){error->message, true};
+		return race(error->message);
 	if (bifang_error_may_pass(error))
 		ReThrowError(error);
-	return (BifangViolation){error->message};
+	/* Only the hints of a table's own rules are meant for engines. */
+	return (BifangViolation){error->message, error->table_name != NULL && error->hint != NULL
+												 ? error->hint
+												 : "Correct the rows, or drop the constraint."};
 }
 
 static bool
@@ -164,6 +174,7 @@ bifang_check_commit(const BifangEngineCommit *e)
 	BifangViolation found = {0};
 	const BifangLake *old, *lake;
 	Check c = {e};
+	const char *why;
 	List *files;
 
 	if ((since.whole && (since.effects & ~(uint32) BF_ICE_MOVES) == 0) || !find_rules(&c))
@@ -173,8 +184,12 @@ bifang_check_commit(const BifangEngineCommit *e)
 	if (since.whole && since.effects == BF_ICE_APPENDS &&
 		bifang_rows_are_locked(e->row->id, BIFANG_ROWS_MOVE))
 		bifang_unlock_rows(e->row->id, BIFANG_ROWS_MOVE);
-	old = e->before != NULL ? readable_lake(e->before) : NULL;
-	lake = readable_lake(e->after);
+	old = e->before != NULL ? readable_lake(e->before, &why) : NULL;
+	lake = readable_lake(e->after, &why);
+	if (lake == NULL && old != NULL)
+		return (BifangViolation){psprintf("its snapshot cannot be read: %s", why),
+								 "Correct the commit's files."};
+	/* The commit may be a step of a damaged table's cure. */
 	if (lake == NULL)
 	{
 		bifang_suspect_store(e->row->id, 0);
@@ -275,7 +290,7 @@ refuse_commit(const BifangLakeTable *row, BifangViolation v)
 			 errmsg("commit to lake table %s.%s is refused: %s", row->ns, row->name, v.message),
 			 v.is_race ? errhint("Call bifang.flush(), load the table again, and repeat the "
 								 "statement.")
-					   : errhint("Correct the rows, or drop the constraint.")));
+					   : errhint("%s", v.hint)));
 }
 
 /* Has an engine given a table this name, by creating or renaming it? A restore is no engine. */
@@ -320,7 +335,7 @@ bifang_guard_rows(PG_FUNCTION_ARGS)
 	if (!OidIsValid(e.writer))
 		return PointerGetDatum(NULL);
 	if (!lock_writer(e.writer, row.id))
-		refuse_commit(&row, (BifangViolation){"another transaction is altering the table", true});
+		refuse_commit(&row, race("another transaction is altering the table"));
 	if (!is_new)
 		e.before = readable_table(&row, column_of(data, data->tg_trigtuple, "metadata_location"));
 	if (is_new || strcmp(column_of(data, data->tg_trigtuple, "metadata_location"),

@@ -21,7 +21,8 @@ typedef struct BifangEngineCommit
 typedef struct BifangViolation
 {
 	const char *message; /* NULL: no violation was found */
-	bool is_race;		 /* a writer in PostgreSQL has come first, and the engine may try again */
+	const char *hint;
+	bool is_race; /* a writer in PostgreSQL has come first, and the engine may try again */
 } BifangViolation;
 
 /* Returns the reason to refuse the commit, if any. */

@@ -8,9 +8,13 @@
 
 #include "access/relation.h"
 #include "access/sysattr.h"
+#include "catalog/pg_type.h"
 #include "executor/executor.h"
 #include "miscadmin.h"
+#include "nodes/makefuncs.h"
+#include "nodes/nodeFuncs.h"
 #include "optimizer/optimizer.h"
+#include "parser/parse_coerce.h"
 #include "rewrite/rewriteHandler.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
@@ -38,6 +42,7 @@ typedef struct Condition
 	const char *name; /* for the message */
 	Expr *expr;
 	Form_pg_attribute generated; /* the column whose value `expr` gives; NULL: `expr` is a test */
+	const char *hint;			 /* NULL: the usual one */
 	ExprState *state;
 } Condition;
 
@@ -74,6 +79,39 @@ is_always_true(const Expr *expr)
 		   !test->argisrow && !((const Const *) test->arg)->constisnull;
 }
 
+static Expr *
+column_var(Form_pg_attribute att, int32 typmod)
+{
+	return (Expr *) makeVar(1, att->attnum, att->atttypid, typmod, att->attcollation, 0);
+}
+
+static Expr *
+cast_to(Expr *value, Oid typid, int32 typmod)
+{
+	return (Expr *) coerce_to_target_type(NULL, (Node *) value, exprType((Node *) value), typid,
+										  typmod, COERCION_ASSIGNMENT, COERCE_IMPLICIT_CAST, -1);
+}
+
+/* A scan does not round an Iceberg table's times. Returns the test that a column's times need no
+ * rounding, or NULL if its type rounds none. */
+static Expr *
+precision_test(Form_pg_attribute att)
+{
+	int32 typmod = att->atttypmod;
+	const Oid base = getBaseTypeAndTypmod(att->atttypid, &typmod);
+	const bool is_array = type_is_array(base);
+	const Oid element = is_array ? getBaseTypeAndTypmod(get_element_type(base), &typmod) : base;
+	const Oid plain = is_array ? get_array_type(element) : element;
+	Expr *stored;
+
+	if (!bifang_out_rounds_time(NULL, element, typmod))
+		return NULL;
+	stored = (Expr *) makeRelabelType(cast_to(column_var(att, -1), plain, -1), plain, -1,
+									  InvalidOid, COERCE_IMPLICIT_CAST);
+	return make_opclause(lookup_type_cache(plain, TYPECACHE_EQ_OPR)->eq_opr, BOOLOID, false, stored,
+						 cast_to(copyObjectImpl(stored), plain, typmod), InvalidOid, InvalidOid);
+}
+
 static List *
 conditions_of(Relation rel, TupleDesc desc, const BfSchema *schema, BifangCheckedRules which)
 {
@@ -85,18 +123,31 @@ conditions_of(Relation rel, TupleDesc desc, const BfSchema *schema, BifangChecke
 	{
 		const ConstrCheck *check = &desc->constr->check[i];
 		const char *name = psprintf("check constraint \"%s\"", check->ccname);
+		const char *hint =
+			check->ccvalid ? NULL
+						   : "The constraint is NOT VALID, so the row may be an old one that the "
+							 "engine has copied. Correct such rows in PostgreSQL first.";
 		Expr *expr = stringToNode(check->ccbin);
 
 		if (bifang_check_is_enforced(check) && !is_always_true(expr) &&
 			(check->ccvalid || which == BIFANG_RULES_OF_NEW_ROWS))
-			all = lappend(all, BIFANG_NEW(Condition, name, expr));
+			all = lappend(all, BIFANG_NEW(Condition, name, expr, .hint = hint));
 	}
 	for (int i = 0; i < desc->natts; i++)
 	{
 		Form_pg_attribute att = TupleDescAttr(desc, i);
+		Expr *precision;
 
-		if (att->attgenerated == ATTRIBUTE_GENERATED_STORED &&
-			bifang_column_field(schema, att) >= 0)
+		if (bifang_column_field(schema, att) < 0)
+			continue;
+		precision = which == BIFANG_RULES_OF_NEW_ROWS ? precision_test(att) : NULL;
+		if (precision != NULL)
+			all = lappend(
+				all,
+				BIFANG_NEW(Condition,
+						   psprintf("the precision of column \"%s\"", NameStr(att->attname)),
+						   precision, .hint = "Round the times, or give the column more digits."));
+		if (att->attgenerated == ATTRIBUTE_GENERATED_STORED)
 			all = lappend(all, BIFANG_NEW(Condition,
 										  psprintf("the expression of generated column \"%s\"",
 												   NameStr(att->attname)),
@@ -180,6 +231,31 @@ bifang_has_rules(Oid relid, const BfSchema *schema, BifangCheckedRules rules)
 	return r.conditions != NIL || r.columns != NIL;
 }
 
+/* A table that asks for NULL in place of a bad value gets it, whatever it declares. */
+List *
+bifang_breaches_of(Oid relid, const BfSchema *schema)
+{
+	const Rules r = rules_of(relid, schema, NULL, BIFANG_RULES_OF_STORED_ROWS);
+	List *all = NIL;
+	BifangOptions o;
+
+	bifang_options_get(relid, &o);
+	bifang_foreach (const Column, c, r.columns)
+		if (c->refuses_null && o.out_of_range != BF_RANGE_NULL &&
+			o.invalid_text != BF_INVALID_TEXT_NULL)
+		{
+			NullTest *test = BIFANG_NEW(NullTest, {T_NullTest},
+										column_var(c->att, c->att->atttypmod), IS_NULL, false, -1);
+
+			all = lappend(
+				all, BIFANG_NEW(BifangBreach, (Expr *) test, .column = NameStr(c->att->attname)));
+		}
+	bifang_foreach (const Condition, c, r.conditions)
+		if (c->generated == NULL)
+			all = lappend(all, BIFANG_NEW(BifangBreach, make_notclause(c->expr), c->name));
+	return all;
+}
+
 /* Checking rows -------------------------------------------------------------------------------- */
 
 /* A stored value can have another scale or spelling, so the type's equality decides. A type that
@@ -218,6 +294,34 @@ holds(const Condition *c, ExprContext *context)
 }
 
 static void
+refuse_null(Oid relid, const char *column)
+{
+	ereport(ERROR, (errcode(ERRCODE_NOT_NULL_VIOLATION),
+					errmsg("null value in column \"%s\" of relation \"%s\" violates not-null "
+						   "constraint",
+						   column, get_rel_name(relid))));
+}
+
+static void
+refuse_row(Oid relid, const char *rule, const char *hint)
+{
+	const char *table = get_rel_name(relid);
+
+	ereport(ERROR, (errcode(ERRCODE_CHECK_VIOLATION),
+					errmsg("a row of relation \"%s\" violates %s", table, rule),
+					hint != NULL ? errhint("%s", hint) : 0,
+					err_generic_string(PG_DIAG_TABLE_NAME, table)));
+}
+
+void
+bifang_refuse_breach(Oid relid, const BifangBreach *breach)
+{
+	if (breach->rule == NULL)
+		refuse_null(relid, breach->column);
+	refuse_row(relid, breach->rule, NULL);
+}
+
+static void
 check_row(const Rules *r, int32 row)
 {
 	TupleTableSlot *slot = ExecClearTuple(r->context->ecxt_scantuple);
@@ -225,19 +329,14 @@ check_row(const Rules *r, int32 row)
 	bifang_foreach (const Column, c, r->columns)
 	{
 		if (c->refuses_null && c->is_null[row])
-			ereport(ERROR, (errcode(ERRCODE_NOT_NULL_VIOLATION),
-							errmsg("null value in column \"%s\" of relation \"%s\" violates "
-								   "not-null constraint",
-								   NameStr(c->att->attname), get_rel_name(r->relid))));
+			refuse_null(r->relid, NameStr(c->att->attname));
 		slot->tts_values[c->att->attnum - 1] = c->values[row];
 		slot->tts_isnull[c->att->attnum - 1] = c->is_null[row];
 	}
 	ExecStoreVirtualTuple(slot);
 	bifang_foreach (const Condition, c, r->conditions)
 		if (!holds(c, r->context))
-			ereport(ERROR, (errcode(ERRCODE_CHECK_VIOLATION),
-							errmsg("a row of relation \"%s\" violates %s", get_rel_name(r->relid),
-								   c->name)));
+			refuse_row(r->relid, c->name, c->hint);
 	ResetExprContext(r->context);
 }
 
@@ -312,8 +411,8 @@ prepare_column(Column *c, const BifangOptions *o, const BfSchema *schema)
 }
 
 /* The caller's search path must not choose the objects that the owner's functions name. */
-static BifangIdentitySwitch
-become_owner(Oid relid)
+BifangIdentitySwitch
+bifang_become_checker(Oid relid)
 {
 	const BifangIdentitySwitch caller = bifang_become_owner(relid);
 	const char *path = bifang_role_setting(GetUserId(), "search_path");
@@ -328,7 +427,7 @@ void
 bifang_check_file_rows(Oid relid, const BifangFileRows *rows, const BifangKey *key,
 					   BifangCheckedRules rules)
 {
-	const BifangIdentitySwitch caller = become_owner(relid);
+	const BifangIdentitySwitch caller = bifang_become_checker(relid);
 	const BfSchema *schema = rows->lake->table->schema;
 	Rules r = rules_of(relid, schema, key, rules);
 	int32 *fields = palloc(sizeof *fields * (Size) list_length(r.columns));

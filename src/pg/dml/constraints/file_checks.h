@@ -7,8 +7,11 @@
 
 #include "postgres.h"
 
+#include "nodes/primnodes.h"
+
 #include "pg/catalog/key/key.h"
 #include "pg/scan/read/file_rows.h"
+#include "pg/server/roles.h"
 
 /* A table's rules are its bounds, CHECK, NOT NULL and the expressions of generated columns. */
 typedef enum BifangCheckedRules
@@ -28,5 +31,19 @@ extern bool bifang_has_rules(Oid relid, const BfSchema *schema, BifangCheckedRul
  */
 extern void bifang_check_file_rows(Oid relid, const BifangFileRows *rows, const BifangKey *key,
 								   BifangCheckedRules rules);
+
+/* A way in which a stored row can violate a rule. */
+typedef struct BifangBreach
+{
+	Expr *condition;  /* true for such a row */
+	const char *rule; /* for the message; NULL: NOT NULL of `column` */
+	const char *column;
+} BifangBreach;
+
+/* Returns those of the bounds, CHECK and NOT NULL, as a list of BifangBreach. */
+extern List *bifang_breaches_of(Oid relid, const BfSchema *schema);
+extern void bifang_refuse_breach(Oid relid, const BifangBreach *breach);
+/* Takes the role and the settings with which a table's rules run, until bifang_become_again(). */
+extern BifangIdentitySwitch bifang_become_checker(Oid relid);
 
 #endif

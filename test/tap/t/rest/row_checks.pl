@@ -30,9 +30,10 @@ sub branch { my ($name) = @_; return { action => 'set-snapshot-ref', 'ref-name' 
 sub engine
 {
 	my ($table, $statement, %how) = @_;
+	my $source = $how{from} // 'files';
 
-	sql("$statement; SELECT FROM bifang.flush('files')");
-	my ($from, $to) = (metadata('files'), metadata($table));
+	sql("$statement; SELECT FROM bifang.flush('$source')");
+	my ($from, $to) = (metadata($source), metadata($table));
 	my ($head) = grep { $_->{'snapshot-id'} eq $from->{'current-snapshot-id'} } @{ $from->{snapshots} };
 	my %parent = $to->{refs}{main} ? ('parent-snapshot-id' => $to->{'current-snapshot-id'}) : ();
 	my %new = (%parent, %$head{qw(manifest-list sequence-number timestamp-ms)}, 'snapshot-id' => ++$snapshot, summary => { operation => $how{operation} // 'append' });
@@ -78,6 +79,24 @@ is(only('computed', '(1, 2), (NULL, NULL)'), 200, 'right ones are not');
 like(only('padded', q{(1, 1, 'a  '), (2, 1, 'a')}), qr/^400.*spelled/x, 'a key in another spelling would be there twice');
 is(only('padded', q{(1, 1, 'a  '), (2, 1, 'b  ')}), 200, "PostgreSQL's spelling passes");
 
+sql(q{CREATE FOREIGN TABLE later (id int, v int, s text) SERVER lake});
+only('later', '(1, -1), (2, 2)');
+sql('ALTER TABLE later ADD CHECK (v > 0) NOT VALID');
+like(only('later', '(1, -1)'), qr/^400.*later_v_check.*may\ be\ an\ old\ one/x, 'an engine that copies a row past a NOT VALID check is told so');
+
+sql(q{CREATE FOREIGN TABLE intact (id int, v int, s text) SERVER lake OPTIONS (primary_key 'id')});
+only('intact', '(1, 1)');
+my $damaged = metadata('intact');
+my $folder = "$damaged->{location}/metadata";
+my %appended = (%{ $damaged->{snapshots}[-1] }, 'parent-snapshot-id' => $snapshot, 'manifest-list' => "$folder/junk.avro", 'sequence-number' => ++$damaged->{'last-sequence-number'});
+$appended{'snapshot-id'} = $damaged->{'current-snapshot-id'} = $damaged->{refs}{main}{'snapshot-id'} = ++$snapshot;
+push @{ $damaged->{snapshots} }, \%appended;
+append_to_file("$folder/junk.avro" =~ s/^file://xr, 'junk');
+append_to_file("$folder/damaged.metadata.json" =~ s/^file://xr, encode_json($damaged));
+like(failure(qq{UPDATE bifang.iceberg_tables SET metadata_location = '$folder/damaged.metadata.json', previous_metadata_location = metadata_location WHERE table_name = 'intact'}),
+	qr/is\ refused:\ its\ snapshot\ cannot\ be\ read/x, 'a commit through the SQL catalog that makes the table unreadable is refused');
+is(failure('TABLE intact'), q{}, 'and the table stays readable');
+
 # The SQL catalog. Its engine commits a metadata file that the REST catalog has written without the rules.
 sub by_sql
 {
@@ -100,7 +119,8 @@ is(by_sql('(1, 1), (2, 2)') . sql('SELECT count(*) FROM small'), 2, 'valid rows 
 # Nothing checks a pointer that is set by hand, as nothing checked the commits of release 0.6.
 is(by_sql('(1, 1), (1, 2), (2, 10), (3, 11)', 'NULL'), q{}, 'a pointer can be set by hand');
 like(failure("SET constraint_exclusion = on; $_"), qr/violates\ check\ constraint\ "small".*UPDATE\ or\ DELETE/sx, "its rows fail $_")
-	for 'TABLE small', 'SELECT count(*) FROM small WHERE v > 10', 'COPY small TO STDOUT', 'INSERT INTO small SELECT 9, 1 FROM small LIMIT 1';
+	for 'TABLE small', 'SELECT count(*) FROM small WHERE v > 10', 'COPY small TO STDOUT', 'INSERT INTO small SELECT 9, 1 FROM small LIMIT 1',
+	'WITH d AS (DELETE FROM small WHERE false) SELECT * FROM small', 'WITH d AS (DELETE FROM small WHERE false) UPDATE files SET v = (SELECT max(v) FROM small)';
 my $dump = $node->basedir . '/dump.sql';
 system_or_bail('env', 'PGOPTIONS=-c bifang.dump_rows=off', 'pg_dump', '-f', $dump, $node->connstr('postgres'));
 sql('CREATE DATABASE copy');
@@ -108,6 +128,11 @@ like(($node->psql('copy', "\\o /dev/null\n\\i $dump\nTABLE public.small"))[2], q
 is(sql(q{CREATE FOREIGN TABLE as_it_is () SERVER lake OPTIONS ("table" 'small'); SELECT count(*) FROM as_it_is}), 4, 'a second name shows the rows');
 sql('SET constraint_exclusion = on; UPDATE small SET v = 9 WHERE v >= 10');
 like(failure('TABLE small'), qr/duplicate\ key\ [(]id[)]=[(]1[)]/x, 'UPDATE repairs rows, which leaves the key');
+sql('CREATE ROLE partly; GRANT SELECT (v) ON small TO partly; CREATE VIEW of_small AS SELECT v FROM small; GRANT SELECT ON of_small TO partly');
+like(failure("SET ROLE partly; $_"), qr/\A[^=]*"small"\ violates\ a\ constraint[^=]*\z/x, "a role that cannot read the key is not shown it: $_") for 'SELECT v FROM small', 'TABLE of_small';
+like(failure('TABLE small'), qr/HINT.*DELETE\ the\ rows\ with\ that\ key/x, 'the hint names a repair');
+is(sql("BEGIN; $_; SELECT sum(v) FROM small; ROLLBACK"), 23, "which works: $_")
+	for 'DELETE FROM small WHERE id = 1; INSERT INTO small VALUES (1, 5)', 'INSERT INTO small VALUES (1, 5) ON CONFLICT (id) DO UPDATE SET v = excluded.v, s = excluded.s';
 like(failure("BEGIN; DELETE FROM small WHERE v = 2; TABLE small; ROLLBACK; TABLE small"), qr/\A[^\n]*duplicate\ key[^\n]*\nHINT[^\n]*\z/x, 'a repair that is rolled back is none');
 is(sql('DELETE FROM small WHERE v = 2; SELECT sum(v) FROM small; SELECT count(*) FROM bifang.suspect_commit'), "19\n0", 'after the repair, one query ends the checks');
 
@@ -149,6 +174,47 @@ for my $what (sort keys %arrivals)
 }
 like(failure(q{CREATE FOREIGN TABLE lax (v int) SERVER lake; CREATE FOREIGN TABLE heir (v int CHECK (v > 0)) SERVER lake OPTIONS ("table" 'lax'); INSERT INTO lax VALUES (-1);
 	SELECT bifang.flush('lax'); DROP FOREIGN TABLE lax; ALTER FOREIGN TABLE heir OPTIONS (SET read_only 'false'); TABLE heir}), qr/heir_v_check/x, 'a second name that becomes the writer has its rows checked');
+
+# No writer checks the constraints of a second name, or of a past state.
+sql(q{CREATE TABLE w (id int, v int, s text) USING bifang; INSERT INTO w VALUES (1, 1, '1'); CREATE TABLE ranges (LIKE w) PARTITION BY RANGE (v); CREATE TABLE positives (v int CHECK (v > 0));
+	CREATE FOREIGN TABLE bounded PARTITION OF ranges FOR VALUES FROM (-5) TO (10) SERVER lake OPTIONS ("table" 'w');
+	CREATE FOREIGN TABLE inheriting () INHERITS (positives) SERVER lake OPTIONS ("table" 'w');
+	CREATE FOREIGN TABLE required (id int NOT NULL, v int NOT NULL) SERVER lake OPTIONS ("table" 'w');
+	CREATE FOREIGN TABLE numbers (id int, s text CHECK (s::int > 0)) SERVER lake OPTIONS ("table" 'w'); GRANT SELECT (id) ON numbers TO partly});
+is(sql('SELECT count(*) FROM ranges, positives, required, numbers'), 1, 'second names return rows that meet their constraints');
+sql(q{INSERT INTO w VALUES (2, 60, 'secret'), (3, -1, '1'), (4, NULL, '1')});
+my %broken = (ranges => 'partition constraint', positives => 'positives_v_check', required => 'column "v"', numbers => 'secret');
+for my $where ('the log', 'a file')
+{
+	like(failure("SELECT count(*) FROM $_"), qr/\Q$broken{$_}\E/x, "a row in $where fails the queries of $_") for sort keys %broken;
+	like(failure('SET ROLE partly; SELECT id FROM numbers'), qr/\A(?!.*secret).*could\ not\ check/sx, "a check's error shows no hidden value");
+	sql(q{SELECT bifang.flush('w')});
+}
+my $then = sql('SELECT clock_timestamp()');
+sql(qq{CREATE TABLE ages (LIKE w) PARTITION BY RANGE (v);
+	CREATE FOREIGN TABLE aged PARTITION OF ages FOR VALUES FROM (0) TO (10) SERVER lake OPTIONS ("table" 'w', as_of_timestamp '$then')});
+like(failure('TABLE ages'), qr/"aged"\ violates\ partition\ constraint/x, "so does a past state's row");
+sql('DROP TABLE ages; DELETE FROM heir; CREATE DATABASE whole');
+system_or_bail('pg_dump', '-f', $dump, '--exclude-table=waiting*', $node->connstr('postgres'));
+is(($node->psql('whole', "\\o /dev/null\n\\i $dump\n\\o\nSELECT count(*) FROM public.w", on_error_stop => 0))[1], 4, 'such second names stop neither a dump nor its restore');
+is(sql('DELETE FROM w WHERE id > 1; SELECT count(*) FROM ranges, positives, required, numbers'), 1, "the writer's DELETE repairs them");
+sql(q{SELECT bifang.flush('w'); INSERT INTO w VALUES (5, NULL); ALTER TABLE w SET (managed = 'false', read_only = 'true'); ALTER TABLE required RESET (read_only)});
+like(failure('TABLE required'), qr/column\ "v".*not-null/x, 'a new writer has the unflushed rows checked');
+is(sql('DELETE FROM required WHERE v IS NULL; SELECT count(*) FROM required'), 1, 'and can repair them');
+sql(q{CREATE FOREIGN TABLE loose (v int) SERVER lake; INSERT INTO loose VALUES (-1); DROP FOREIGN TABLE loose; CREATE FOREIGN TABLE turned (v int CHECK (v > 0)) SERVER lake});
+like(failure(q{ALTER FOREIGN TABLE turned OPTIONS (SET "table" 'loose'); TABLE turned}), qr/turned_v_check/x, 'so has a table that turns to another lake table');
+like(failure(q{CREATE FOREIGN TABLE nulls (v int) SERVER lake; INSERT INTO nulls VALUES (NULL); DROP FOREIGN TABLE nulls;
+	CREATE FOREIGN TABLE nulls (v int NOT NULL) SERVER lake OPTIONS ("table" 'nulls'); TABLE nulls}), qr/not-null/x, 'and a new table with NOT NULL');
+
+# Iceberg's times have six digits.
+sql(q{CREATE DOMAIN second AS time(0); CREATE FOREIGN TABLE exact (t timestamp, a timestamptz[], d time) SERVER lake;
+	CREATE FOREIGN TABLE rounded (t timestamp(0), a timestamptz(3)[], d second) SERVER lake OPTIONS (primary_key 't')});
+
+sub timed { my ($row) = @_; return engine('rounded', "TRUNCATE exact; INSERT INTO exact VALUES $row", from => 'exact', operation => 'overwrite'); }
+
+my %too_exact = (t => q{('2024-01-01 00:00:00.0001')}, a => q{('2024-01-01', '{"2024-01-01 00:00:00.0001"}')}, d => q{('2024-01-01', NULL, '00:00:00.5')});
+like(timed($too_exact{$_}), qr/^400.*precision\ of\ column\ "$_"/x, "a time with more digits than column $_ is refused") for sort keys %too_exact;
+is(timed(q{('2024-01-01 00:00:01', '{"2024-01-01 00:00:00.001", NULL}', '00:00:01'), ('2024-01-02', NULL, NULL)}), 200, 'rounded times are not');
 
 # Strings of a table that an engine has defined.
 sql(q{CREATE FOREIGN TABLE texts (id int, n text, j text, c text, a text[]) SERVER lake;

@@ -133,7 +133,7 @@ is(ann(name_for('hr.heir', 'plain') . 'DROP TABLE hr.older; INSERT INTO hr.heir 
 is(ann(name_for('hr.next', 'plain') . q{ALTER FOREIGN TABLE hr.heir OPTIONS (ADD read_only 'true'); ALTER FOREIGN TABLE hr.next OPTIONS (DROP read_only);
 	INSERT INTO hr.next VALUES (4); ALTER FOREIGN TABLE hr.heir OPTIONS (DROP read_only); SELECT sum(id) FROM hr.heir}), '10 55006', 'a read-only writer hands its lake table over');
 is(ann(name_for('hr.hopeful', 'plain') =~ s/id\ int/id int CHECK (id > 0)/rx . 'INSERT INTO hr.next VALUES (-1); SET constraint_exclusion = on; SELECT id FROM hr.hopeful WHERE id < 0'),
-	-1, "the planner does not trust a second name's constraints");
+	23514, "a second name returns no row that violates its constraint");
 is(ann(q{CREATE FOREIGN TABLE hr.keyed (id text) SERVER lake OPTIONS (primary_key 'id'); DROP TABLE hr.keyed; CREATE FOREIGN TABLE hr.keyed (id char(3)) SERVER lake OPTIONS ("table" 'keyed');
 	CREATE FOREIGN TABLE hr.padded (id char(3)) SERVER lake OPTIONS (primary_key 'id'); DROP TABLE hr.padded; CREATE FOREIGN TABLE hr.padded (id char(3)) SERVER lake OPTIONS ("table" 'padded');
 	SELECT count(*) FROM hr.padded}), '0 42804', 'a new writer keeps the padding of the key');

@@ -341,7 +341,7 @@ sub breaking { my (@tables) = @_; return 'SELECT ' . join ', ', map { "(SELECT c
 my $prepared = q{PREPARE q AS } . breaking('ages', '(TABLE past UNION ALL TABLE past)') . '; EXECUTE q;';
 is(sql("$prepared SET bifang.as_of_timestamp = '$earlier'; EXECUTE q; SHOW constraint_exclusion"), "0|0|0|0\n1|1|2|2\npartition", 'a prepared query finds earlier rows that break a constraint');
 is(sql("$prepared SET bifang.changes_since = '$start'; EXECUTE q"), "0|0|0|0\n1|1|2|2", '... and such changes');
-is(sql(q{SET constraint_exclusion = on;} . breaking('frozen', 'named')), '1|1|1|1', '... and so does a table with the option');
+like(error_of(q{SET constraint_exclusion = on;} . breaking($_)), qr/"named"\ violates/x, "a table with the option declares its own constraints, and fails: $_") for qw(frozen named);
 unlike(sql('EXPLAIN SELECT FROM ages WHERE c < 0'), qr/Foreign\ Scan/x, 'a constraint still excludes current rows');
 is(sql(q{CREATE FOREIGN TABLE wide (n bigint) SERVER lake OPTIONS (managed 'true'); INSERT INTO wide VALUES (1e12);
 	CREATE FOREIGN TABLE narrow (n int NOT NULL) SERVER lake OPTIONS ("table" 'wide', out_of_range 'null');
