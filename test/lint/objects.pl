@@ -25,7 +25,7 @@ my @circles = (
 	'pg/table/commit/catalogs pg/table/commit/driver/hive pg/table/commit/driver/rest pg/table/commit/driver/sql',
 	'pg/expr/compute/arrays pg/expr/compute/call pg/expr/compute/compile pg/expr/compute/jsons pg/expr/compute/networks pg/expr/compute/numbers pg/expr/compute/numerics pg/expr/compute/operators pg/expr/compute/regexes pg/expr/compute/texts pg/expr/compute/times',
 	join(q{ }, map { "pg/query/vector/node/$_" } qw(aggregate aggregate_cache append calls grouping join kinds limit mark_join materialize order plans project rows scan setop sort unique unnest window)),
-	'pg/convert/fixed pg/convert/json pg/convert/nested pg/convert/out pg/convert/views',
+	'pg/convert/cast pg/convert/fixed pg/convert/json pg/convert/meaning pg/convert/nested pg/convert/out pg/convert/views',
 	'pg/scan/source/kafka_dir/import pg/scan/source/kafka_dir/kafka_dir pg/scan/source/kafka_dir/unit');
 
 my %global = (core => qr/^bfi?_[a-z]/, pg => qr/^(bifang(_[a-z]|[A-Z])|_PG_(output_plugin_)?init$|Pg_magic_func$|pg_finfo_bifang_)/);

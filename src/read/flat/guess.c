@@ -49,24 +49,6 @@ typedef struct Guesser
 
 typedef BfStatus (*RecordVisitor)(Guesser *g, BfError *err);
 
-static bool
-are(BfType a, BfType b, BfKind one, BfKind other)
-{
-	return (a.kind == one && b.kind == other) || (a.kind == other && b.kind == one);
-}
-
-BfType
-bf_flat_wider(BfType a, BfType b)
-{
-	if (a.kind == b.kind || b.kind == BF_KIND_NULL || a.kind == BF_KIND_JSON)
-		return a;
-	if (a.kind == BF_KIND_NULL || b.kind == BF_KIND_JSON)
-		return b;
-	if (are(a, b, BF_KIND_INT64, BF_KIND_DECIMAL))
-		return BF_TYPE(DECIMAL);
-	return are(a, b, BF_KIND_DATE, BF_KIND_TIMESTAMP) ? BF_TYPE(TIMESTAMP) : BF_TYPE(STRING);
-}
-
 bool
 bf_flat_same_name(const BfFlatOptions *options, const char *a, const char *b)
 {

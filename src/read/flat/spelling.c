@@ -412,3 +412,23 @@ bfi_name_hash(BfView name)
 	}
 	return (int64_t) hash;
 }
+
+/* ---- inferred types ---- */
+
+static bool
+are(BfType a, BfType b, BfKind one, BfKind other)
+{
+	return (a.kind == one && b.kind == other) || (a.kind == other && b.kind == one);
+}
+
+BfType
+bf_flat_wider(BfType a, BfType b)
+{
+	if (a.kind == b.kind || b.kind == BF_KIND_NULL || a.kind == BF_KIND_JSON)
+		return a;
+	if (a.kind == BF_KIND_NULL || b.kind == BF_KIND_JSON)
+		return b;
+	if (are(a, b, BF_KIND_INT64, BF_KIND_DECIMAL))
+		return BF_TYPE(DECIMAL);
+	return are(a, b, BF_KIND_DATE, BF_KIND_TIMESTAMP) ? BF_TYPE(TIMESTAMP) : BF_TYPE(STRING);
+}

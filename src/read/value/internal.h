@@ -298,7 +298,11 @@ bfi_logical_text(BfiSource *s, BfiPlace p, char out[BFI_SCALAR_BYTES], BfError *
 /* The node as JSON text that lives as long as the batch, with all its logical types decoded. */
 extern BfStatus bfi_logical_json(BfiSource *s, BfiPlace p, BfView *out, BfError *err) BF_MUST_CHECK;
 
-/* ---- put.c ---- */
+/* ---- put.c, wants.c, names.c ---- */
+
+/* These two types are decoded as text, which the caller parses. */
+extern bool bfi_is_numeric_text(const BfField *f);
+extern bool bfi_wants_interval(const BfField *f);
 
 /* A member that is read into a vector. */
 typedef struct BfiMemberColumn

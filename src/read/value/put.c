@@ -10,46 +10,12 @@
 #include "base/ascii.h"
 #include "vec/fill.h"
 
-#define QUOTE_BYTES_MAX (BFI_QUOTE_BYTES - 8)
-
-static bool
-is_numeric_text(const BfField *f)
-{
-	return f->type.kind == BF_KIND_STRING && f->doc != NULL &&
-		   strncmp(f->doc, BF_VALUE_NUMERIC, strlen(BF_VALUE_NUMERIC)) == 0;
-}
-
-static bool
-wants_interval(const BfField *f)
-{
-	return f->type.kind == BF_KIND_STRING && f->doc != NULL &&
-		   strcmp(f->doc, BF_VALUE_INTERVAL) == 0;
-}
-
-bool
-bf_value_wants_number(const BfField *f)
-{
-	return (f->type.kind >= BF_KIND_INT8 && f->type.kind <= BF_KIND_DECIMAL) || is_numeric_text(f);
-}
-
-bool
-bfi_wants_time(const BfField *f)
-{
-	return f->type.kind >= BF_KIND_DATE && f->type.kind <= BF_KIND_TIMESTAMPTZ;
-}
-
-bool
-bf_value_takes_unit(const BfField *f)
-{
-	return bfi_wants_time(f) || wants_interval(f);
-}
-
 /* ---- errors ---- */
 
 static const char *
 accepted_forms(const BfField *f)
 {
-	if (wants_interval(f))
+	if (bfi_wants_interval(f))
 		return "an interval like 1 day or PT1H, or a number with a unit";
 	switch (f->type.kind)
 	{
@@ -68,19 +34,6 @@ accepted_forms(const BfField *f)
 		case BF_KIND_BINARY: return "a string in base64";
 		default: return "a number in its range";
 	}
-}
-
-void
-bfi_quote(BfView text, char out[BFI_QUOTE_BYTES])
-{
-	uint32_t n = text.len < QUOTE_BYTES_MAX ? text.len : QUOTE_BYTES_MAX;
-
-	while (n > 0 && n < text.len && (text.ptr[n] & 0xc0) == 0x80)
-		n--;
-	*out++ = ' ';
-	for (uint32_t i = 0; i < n; i++)
-		*out++ = (char) (text.ptr[i] < ' ' ? ' ' : text.ptr[i]);
-	memcpy(out, n < text.len ? "..." : "\0\0\0", 4);
 }
 
 static const char *
@@ -116,8 +69,8 @@ refuse(const BfiMemberColumn *c, const BfField *f, BfView shown, BfError *err)
 
 	if (c->quotes)
 		bfi_quote(shown, value);
-	if (!is_numeric_text(f))
-		bf_type_name(wants_interval(f) ? BF_TYPE(INTERVAL) : f->type, type, sizeof type);
+	if (!bfi_is_numeric_text(f))
+		bf_type_name(bfi_wants_interval(f) ? BF_TYPE(INTERVAL) : f->type, type, sizeof type);
 	bf_error(err, BF_ERR_CORRUPT, "the value%s does not fit type %s; expected %s", value, type,
 			 accepted_forms(f));
 	return bfi_hinted(err, hint_for(c, f, shown));
@@ -207,9 +160,9 @@ put_scalar(const BfiMemberColumn *c, const BfiScalar *s, const BfField *f, BfVec
 	if (f->type.kind == BF_KIND_STRING)
 	{
 		v->data.view[row] = s->text;
-		if (wants_interval(f))
+		if (bfi_wants_interval(f))
 			return put_interval(c, s, f, &v->data.view[row], err);
-		return is_numeric_text(f) ? put_numeric_text(c, s, f, v, row, err) : BF_OK;
+		return bfi_is_numeric_text(f) ? put_numeric_text(c, s, f, v, row, err) : BF_OK;
 	}
 	if (v->storage == BF_STORE_VIEW)
 		BF_NEW_RAW(c->source->of_batch, room, s->text.len, err);
@@ -281,7 +234,7 @@ take_unit(BfiPlace p, const BfField *f, BfiScalar *s, BfError *err)
 
 	s->unit = logical.unit;
 	if (logical.kind != BF_KIND_INT32 &&
-		(logical.kind != BF_KIND_INTERVAL || wants_interval(f) || f->type.kind == BF_KIND_TIME))
+		(logical.kind != BF_KIND_INTERVAL || bfi_wants_interval(f) || f->type.kind == BF_KIND_TIME))
 		return BF_OK;
 	bf_error(err, BF_ERR_CORRUPT, "the value is a %s by its schema",
 			 logical.kind == BF_KIND_INT32 ? "year" : "duration");
@@ -431,7 +384,7 @@ wants_payload(const BfiMemberColumn *c)
 {
 	BfKind kind = c->field->type.kind;
 
-	return c->member->of_key || is_numeric_text(c->field) || wants_interval(c->field) ||
+	return c->member->of_key || bfi_is_numeric_text(c->field) || bfi_wants_interval(c->field) ||
 		   (kind != BF_KIND_STRING && kind != BF_KIND_JSON && kind != BF_KIND_STRUCT);
 }
 

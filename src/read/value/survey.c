@@ -30,29 +30,6 @@ is_named(const char *name, BfView member)
 		   bf_ascii_same_bytes(name, (const char *) member.ptr, member.len);
 }
 
-static bool
-is_separator(int c)
-{
-	return c == '_' || c == '-' || c == ' ';
-}
-
-bool
-bfi_names_are_alike(const char *name, BfView member)
-{
-	const uint8_t *p = member.ptr;
-	const uint8_t *end = p + member.len;
-
-	for (;; name++, p++)
-	{
-		while (is_separator(*name))
-			name++;
-		while (p < end && is_separator(*p))
-			p++;
-		if (*name == '\0' || p == end || bf_ascii_lower((uint8_t) *name) != bf_ascii_lower(*p))
-			return *name == '\0' && p == end;
-	}
-}
-
 /* ---- the columns ---- */
 
 static bool

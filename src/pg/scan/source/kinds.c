@@ -10,6 +10,7 @@
 #include "pg/scan/source/lake/lake.h"
 #include "pg/scan/source/offload_files/offload_files.h"
 #include "pg/scan/source/pulsar/pulsar.h"
+#include "pg/scan/source/readers.h"
 #include "pg/scan/source/rocketmq/rocketmq.h"
 
 #define KINDS_MAX 32
@@ -70,4 +71,17 @@ bifang_outboxes(BifangOutboxStep step, SubTransactionId subid)
 	for (const BifangFormat *const *format = bifang_formats(); *format != NULL; format++)
 		if (((const BifangKind *) *format)->outbox != NULL)
 			((const BifangKind *) *format)->outbox(step, subid);
+}
+
+/* Only lake tables have consumers and read points. */
+Oid
+bifang_consume_changes(FunctionCallInfo fcinfo)
+{
+	return bifang_lake_consume(fcinfo);
+}
+
+Datum
+bifang_read_point_row(FunctionCallInfo fcinfo)
+{
+	return bifang_lake_read_point(fcinfo);
 }

@@ -24,7 +24,7 @@
 #include "pg/catalog/show.h"
 #include "pg/scan/read/scan.h"
 #include "pg/scan/source/lake/net_changes.h"
-#include "pg/scan/source/readers.h"
+#include "pg/scan/source/lake/lake.h"
 #include "pg/server/attempt.h"
 #include "pg/server/columns.h"
 #include "pg/table/write/modify.h"
@@ -177,7 +177,7 @@ table_of_call(FunctionCallInfo fcinfo)
 }
 
 Oid
-bifang_consume_changes(FunctionCallInfo fcinfo)
+bifang_lake_consume(FunctionCallInfo fcinfo)
 {
 	const Oid relid = table_of_call(fcinfo);
 	Reading r = {.result = (ReturnSetInfo *) fcinfo->resultinfo,

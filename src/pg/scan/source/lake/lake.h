@@ -12,4 +12,8 @@
 
 extern const BifangKind bifang_kind_lake;
 
+/* The lake's side of pg/scan/source/readers.h. */
+extern Oid bifang_lake_consume(FunctionCallInfo fcinfo);
+extern Datum bifang_lake_read_point(FunctionCallInfo fcinfo);
+
 #endif

@@ -24,7 +24,7 @@
 #include "pg/catalog/travel.h"
 #include "pg/scan/source/lake/internal.h"
 #include "pg/scan/follow/follow.h"
-#include "pg/scan/source/readers.h"
+#include "pg/scan/source/lake/lake.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -167,7 +167,7 @@ refuse_displaced(const BifangOptions *o, const BifangPoint *p, Snapshot snap)
 }
 
 Datum
-bifang_read_point_row(FunctionCallInfo fcinfo)
+bifang_lake_read_point(FunctionCallInfo fcinfo)
 {
 	const BifangOptions *o = table_of(PG_GETARG_OID(0));
 	BifangWorklist *w = open_table(o);
