@@ -225,6 +225,7 @@ on_truncate(LogicalDecodingContext *ctx, ReorderBufferTXN *txn, int n, Relation 
 		{
 			bifang_message_begin(m, 'T', RelationGetRelid(rels[i]));
 			bifang_inbox_put(decoder->upstream->inbox, txn->xid, m->data, m->len);
+			decoder->upstream->changed_lsn = txn->end_lsn;
 		}
 }
 

@@ -18,7 +18,7 @@ typedef enum BifangSetLock
 	BIFANG_SET_FOLLOWER, /* held by the background worker that applies the changes */
 	/* held to create a new slot, which waits for the transaction of a background table copy */
 	BIFANG_SET_RENEWAL,
-	BIFANG_SET_TURN /* held by the job of a single mirror; its id is the source's schema */
+	BIFANG_SET_TURN /* held to move single mirrors together; its id is InvalidOid */
 } BifangSetLock;
 
 /*

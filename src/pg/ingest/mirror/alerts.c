@@ -273,8 +273,8 @@ add_differences(List *causes, const BifangMirror *m)
 }
 
 /* The worker records a single mirror's error as that of a job. The view bifang.mirrors agrees. */
-static bool
-is_stopped(const BifangMirror *m)
+bool
+bifang_mirror_is_stopped(const BifangMirror *m)
 {
 	const BifangWork *ingest = NULL;
 	BifangLakeTable row;
@@ -294,7 +294,7 @@ add_delays(List *causes, const BifangMirror *m)
 {
 	BifangCause *cause;
 
-	if (!bifang_mirror_has_ended(m) && is_stopped(m))
+	if (!bifang_mirror_has_ended(m) && bifang_mirror_is_stopped(m))
 		causes = add_cause(causes, NULL, "an error has stopped the mirror",
 						   "Remove the cause that the view bifang.mirrors shows." OR_ACKNOWLEDGE);
 	if (!bifang_mirror_is_incomplete(m))

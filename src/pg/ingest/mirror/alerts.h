@@ -20,6 +20,8 @@ typedef struct BifangCause
 
 /* Returns the causes (BifangCause *) that the owner has not acknowledged. */
 extern List *bifang_open_causes(BifangMirror *m);
+/* True if an error has stopped the mirror, also if that is acknowledged. */
+extern bool bifang_mirror_is_stopped(const BifangMirror *m);
 /* True if the owner has accepted that the mirror shows another moment than other mirrors. */
 extern bool bifang_position_is_acknowledged(const BifangMirror *m);
 

@@ -49,7 +49,7 @@ refuse_snapshot(Oid target)
 			   .passes = true});
 }
 
-/* A plan names no columns of a partition or of a second name's writer, so all count. */
+/* A plan names no columns of a partition, so all count. */
 static bool
 reads_column(const PlannedStmt *stmt, Oid relid, AttrNumber attnum)
 {
@@ -67,14 +67,35 @@ reads_column(const PlannedStmt *stmt, Oid relid, AttrNumber attnum)
 	return !is_named;
 }
 
-/* Returns the first cause that concerns the statement, or NULL. */
+/* A second name has columns of its own. One whose field is not known counts. */
+static bool
+reads_through(const PlannedStmt *stmt, Oid relid, Oid target, AttrNumber attnum)
+{
+	const char *name;
+
+	if (relid == target)
+		return reads_column(stmt, relid, attnum);
+	for (AttrNumber i = 1; (name = get_attname(relid, i, true)) != NULL; i++)
+	{
+		int32 field;
+
+		if (get_attnum(relid, name) != i || !reads_column(stmt, relid, i))
+			continue;
+		field = bifang_field_of_column(relid, i);
+		if (field == 0 || field == bifang_field_of_column(target, attnum))
+			return true;
+	}
+	return false;
+}
+
+/* Returns the first cause that concerns the statement's reads of `relid`, or NULL. */
 static const BifangCause *
-cause_for(const PlannedStmt *stmt, BifangMirror *m)
+cause_for(const PlannedStmt *stmt, Oid relid, BifangMirror *m)
 {
 	bifang_foreach (const BifangCause, cause, m != NULL ? bifang_open_causes(m) : NIL)
 		if (OidIsValid(cause->view) ? list_member_oid(stmt->relationOids, cause->view)
 									: cause->attnum == InvalidAttrNumber ||
-										  reads_column(stmt, m->target, cause->attnum))
+										  reads_through(stmt, relid, m->target, cause->attnum))
 			return cause;
 	return NULL;
 }
@@ -108,12 +129,12 @@ is_single(const BifangMirror *m)
 	return !OidIsValid(m->schema);
 }
 
-/* The source of a mirror is a schema. Mirrors of two schemas could never share a slot. */
+/* The mirrors of one schema advance together, and so do all single mirrors. Two of these groups
+ * never stop at the same position while their sources are written. */
 static bool
-have_one_source(const BifangMirror *a, const BifangMirror *b)
+advance_together(const BifangMirror *a, const BifangMirror *b)
 {
-	return a->schema == b->schema &&
-		   (!is_single(a) || get_rel_namespace(a->source) == get_rel_namespace(b->source));
+	return a->schema == b->schema;
 }
 
 /* True if `other` may have rows that are newer than the last moment which `m` is known to show. */
@@ -130,12 +151,11 @@ is_behind(const BifangMirror *m, const BifangMirror *other)
 static void
 refuse_pair(const BifangMirror *m, const BifangMirror *other)
 {
-	const char *remedy = is_single(m)
-							 ? "Try again when the worker has ingested both. The mirrors of "
-							   "bifang.mirror_schema() always advance together."
-						 : bifang_mirror_has_ended(m)
-							 ? "Its source was dropped, or is excluded."
-							 : "Try again when the view bifang.mirrors shows the state following.";
+	const char *remedy =
+		is_single(m) ? "Call bifang.ingest() for it as the owner of both, or try again later."
+		: bifang_mirror_has_ended(m)
+			? "Its source was dropped, or is excluded."
+			: "Try again when the view bifang.mirrors shows the state following.";
 
 	ereport(ERROR,
 			(errcode(bifang_mirror_has_ended(m) ? ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE
@@ -153,7 +173,7 @@ check_positions(const List *mirrors)
 {
 	bifang_foreach (const BifangMirror, m, mirrors)
 		bifang_foreach (const BifangMirror, other, mirrors)
-			if (m->target != other->target && have_one_source(m, other) && is_behind(m, other) &&
+			if (m->target != other->target && advance_together(m, other) && is_behind(m, other) &&
 				!bifang_position_is_acknowledged(m))
 				refuse_pair(m, other);
 }
@@ -168,9 +188,9 @@ check_tables(const PlannedStmt *stmt, const List *relids, Snapshot snap)
 	bifang_foreach_oid (relid, relids)
 	{
 		BifangMirror *m = mirror_behind(relid, snap);
-		const BifangCause *cause = cause_for(stmt, m);
+		const BifangCause *cause = cause_for(stmt, relid, m);
 
-		if (cause != NULL && cause_for(stmt, bifang_mirror_of(m->target)) == NULL)
+		if (cause != NULL && cause_for(stmt, relid, bifang_mirror_of(m->target)) == NULL)
 			refuse_snapshot(m->target);
 		if (cause != NULL)
 			refuse(m->target, cause);
@@ -206,7 +226,7 @@ void
 bifang_mirror_check_load(Oid relid)
 {
 	const BifangCause *cause =
-		OidIsValid(relid) ? cause_for(&(PlannedStmt){T_PlannedStmt}, bifang_mirror_of(relid))
+		OidIsValid(relid) ? cause_for(&(PlannedStmt){T_PlannedStmt}, relid, bifang_mirror_of(relid))
 						  : NULL;
 
 	if (cause != NULL)

@@ -87,7 +87,7 @@ extern char *bifang_error_text(const ErrorData *error);
 
 /*
  * Brings a mirror up to date with its source. Returns the number of rows that it copied plus the
- * changes that it applied. The worker's job may stop at the position of another single mirror.
+ * changes that it applied. A single mirror moves the others too (single_runs.c).
  */
 extern int64 bifang_ingest_any_mirror(Oid relid, int64 at_most, bool is_job);
 

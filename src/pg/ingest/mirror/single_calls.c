@@ -9,7 +9,6 @@
 
 #include "access/htup_details.h"
 #include "access/relation.h"
-#include "access/xlog.h"
 #include "catalog/catalog.h"
 #include "catalog/namespace.h"
 #include "foreign/foreign.h"
@@ -18,7 +17,6 @@
 #include "utils/guc.h"
 #include "utils/lsyscache.h"
 #include "utils/syscache.h"
-#include "utils/timestamp.h"
 #include "utils/varlena.h"
 
 #include "pg/dml/keys/keys.h"
@@ -33,21 +31,15 @@
 #include "pg/catalog/rows/rows.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/maintain/lake.h"
-#include "pg/ingest/warnings.h"
+#include "pg/ingest/mirror/single_runs.h"
 #include "pg/ingest/mirror/target.h"
 #include "pg/server/columns.h"
 #include "pg/server/lists.h"
-#include "pg/server/progress.h"
 #include "pg/server/roles.h"
-#include "pg/server/settings.h"
 
 PG_FUNCTION_INFO_V1(bifang_create_mirror);
 PG_FUNCTION_INFO_V1(bifang_reload_mirror);
 PG_FUNCTION_INFO_V1(bifang_drop_mirror);
-
-#define WORKER_PATIENCE_MS 100
-#define TURN_MS 3000 /* how long a job waits for those of the other single mirrors */
-#define LOOK_MS 10
 
 static void
 begin_command(const char *function)
@@ -73,78 +65,6 @@ BifangMirrorSet *
 bifang_single_existing(Oid relid)
 {
 	return bifang_set_required(bifang_single_of(relid), relid);
-}
-
-/* ---- rounds ---- */
-
-/* A job of the pool has other tables to look after. The argument is a BifangRun with its set. */
-static int64
-run_single(void *run)
-{
-	BifangRun *r = run;
-	BifangMirror *m = linitial(r->set->mirrors);
-
-	r->asked = m->target;
-	r->copies_all = true;
-	r->patience_ms = MyBackendType == B_BG_WORKER ? WORKER_PATIENCE_MS : -1;
-	(void) bifang_single_follow_name(r->set);
-	bifang_source_check_rights(m->source, bifang_relation_owner(m->target));
-	bifang_run(r, bifang_run_round);
-	/* The mirror may be new, or from the dump of an earlier release. */
-	bifang_set_read_only(m->target, true);
-	return r->rows;
-}
-
-/*
- * A join of single mirrors needs a moment that both show. So the jobs for one schema's tables take
- * turns, and each stops where another has just stopped. Returns that other mirror, or NULL.
- */
-static const BifangMirrorSet *
-await_leader(const BifangMirrorSet *set)
-{
-	const Oid schema = get_rel_namespace(((const BifangMirror *) linitial(set->mirrors))->source);
-	const int recent_ms = bifang_worker_naptime_s * 1000 / 2; /* not in the last cycle of jobs */
-	const BifangMirrorSet *leader = set;
-
-	for (int ms = 0; ms < TURN_MS && !bifang_set_lock(schema, BIFANG_SET_TURN, false);
-		 ms += LOOK_MS)
-		bifang_mirror_pause(LOOK_MS);
-	bifang_foreach (const BifangMirrorSet, other, bifang_singles())
-		if (get_rel_namespace(((const BifangMirror *) linitial(other->mirrors))->source) ==
-				schema &&
-			other->applied_lsn > leader->applied_lsn &&
-			other->applied_lsn <= GetFlushRecPtr(NULL) &&
-			!TimestampDifferenceExceeds(other->applied_at, GetCurrentTimestamp(), recent_ms))
-			leader = other;
-	return leader != set ? leader : NULL;
-}
-
-int64
-bifang_ingest_any_mirror(Oid relid, int64 at_most, bool is_job)
-{
-	const Oid schema = bifang_schema_of_mirror(relid);
-	BifangMirrorSet *set;
-
-	if (OidIsValid(schema))
-		return bifang_set_ingest(schema, relid, at_most, false);
-	(void) bifang_set_lock(relid, BIFANG_SET_STREAM, true);
-	set = bifang_single_of(relid);
-	if (set == NULL)
-		return 0;
-	return run_single(
-		&(BifangRun){.set = set, .at_most = at_most, .leader = is_job ? await_leader(set) : NULL});
-}
-
-static int64
-load(BifangMirrorSet *set, bool renews_slot, int64 table_id)
-{
-	BifangRun r = {.set = set, .renews_slot = renews_slot, .at_most = PG_INT64_MAX};
-	int64 rows;
-
-	bifang_progress_begin(BIFANG_COMMAND_INGEST, bifang_set_id(set));
-	rows = bifang_keep_warnings(table_id, run_single, &r);
-	bifang_progress_end();
-	return rows;
 }
 
 /* Returns the lake table's number. */
@@ -339,7 +259,7 @@ bifang_create_mirror(PG_FUNCTION_ARGS)
 		check_key(bifang_shape_parse(json), m->target);
 	if (server == NULL && replaces)
 		warn_of_other_columns(bifang_shape_parse(json), m->target);
-	PG_RETURN_INT64(load(set, false, table_id));
+	PG_RETURN_INT64(bifang_single_load(set, false, table_id));
 }
 
 /* ---- existing mirrors ---- */
@@ -358,7 +278,7 @@ bifang_reload_mirror(PG_FUNCTION_ARGS)
 			bifang_set_ingest(bifang_schema_of_mirror(relid), relid, PG_INT64_MAX, true));
 	(void) bifang_single_existing(relid);
 	table_id = lock_target(relid, "bifang.reload_mirror()");
-	PG_RETURN_INT64(load(bifang_single_existing(relid), true, table_id));
+	PG_RETURN_INT64(bifang_single_load(bifang_single_existing(relid), true, table_id));
 }
 
 /* It must work when the lake table cannot be opened, so the foreign table's lock keeps runs out. */

@@ -45,6 +45,10 @@ said($app, q{BEGIN; SELECT bifang.ingest('s_m')});
 is(said($app, 'SELECT count(a) FROM s_m') . sql('BEGIN; LOCK s NOWAIT; COMMIT'), 2, 'a new copy lets go of its source before its transaction ends');
 said($app, 'COMMIT');
 
+said($app, 'BEGIN; SELECT FROM u_m');
+is(sql(q{ALTER TABLE u ADD extra int; INSERT INTO s VALUES (4); SELECT bifang.ingest('s_m'); DELETE FROM s WHERE id = 4; ALTER TABLE u DROP extra}), 1, 'an ingest waits for no query of another mirror');
+said($app, 'COMMIT');
+
 # The transaction is in the WAL, but no snapshot sees it.
 my $unseen = start_script($node, 'SET synchronous_commit = on; INSERT INTO s VALUES (3)');
 my $standby_awaited = q{FROM pg_stat_activity WHERE wait_event = 'SyncRep'};

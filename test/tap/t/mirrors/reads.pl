@@ -119,6 +119,10 @@ sub columns
 	migrate('ALTER TABLE c DROP v');
 	is(sql($_), '55000', "a column has lost its source: $_") for 'TABLE of_v', 'TABLE copy.c', 'SELECT id FROM copy.c WHERE v IS NULL', 'SELECT c FROM copy.c';
 	is(sql('SELECT id, w FROM copy.c; TABLE of_w'), "1|3\n3", 'the other columns answer');
+	sql(q{CREATE FOREIGN TABLE other_c (was int OPTIONS (column_name 'v'), v int OPTIONS (column_name 'w'), id int) SERVER lake OPTIONS (namespace 'copy', "table" 'c')});
+	is(sql('SELECT id, v FROM other_c; SELECT count(*) FROM other_c'), "1|3\n1", 'also through a second name');
+	is(sql($_), '55000', "which fails for that column: $_") for 'SELECT was FROM other_c', 'SELECT o FROM other_c o', 'SELECT c.id, o.was FROM copy.c c, other_c o';
+	sql('DROP FOREIGN TABLE other_c');
 	is(sql('DROP VIEW of_v; ALTER TABLE copy.c DROP v; ALTER TABLE copy.c ADD mine int; SELECT mine FROM copy.c'), '55000', 'a column that was added to the mirror has none either');
 	sql('ALTER TABLE copy.c DROP mine');
 	migrate('ALTER TABLE c ALTER m TYPE numeric(8,1), ALTER w TYPE bigint');
@@ -166,9 +170,11 @@ sub singles
 		'ALTER FOREIGN TABLE one OPTIONS (DROP read_only)', q{ALTER FOREIGN TABLE copy.b OPTIONS (SET read_only 'false')};
 	is(sql(qq{ALTER FOREIGN TABLE one OPTIONS (SET "table" '$_')}), '55000', "it keeps its lake table: $_") for qw(two t missing);
 	is(sql(q{SELECT FROM bifang.rename_table('lake', 'public', 'one', 'public', 'first'); ALTER FOREIGN TABLE one OPTIONS (SET "table" 'first'); SELECT n FROM one}), 100, 'under any name');
-	is(sql("$of{one} $sum"), 100, 'single mirrors of one moment can be joined');
+	is(sql("INSERT INTO twin (i) VALUES (1); $of{two} $sum"), 100, 'single mirrors can be joined at any positions, if no change lies between them');
+	said($other, 'BEGIN; LOCK two IN SHARE MODE');
 	is(sql("BEGIN; UPDATE h1 SET n = 70; UPDATE h2 SET n = 30; COMMIT; $of{one} $sum"), '40001', 'but not if only one has a transaction');
-	is(sql("$of{two} $sum; INSERT INTO twin (i) VALUES (1); $of{two} $sum"), "100\n100", 'whatever their positions are, if no change lies between them');
+	said($other, 'COMMIT');
+	sql($of{two});
 	acknowledge('two');
 	is(sql("UPDATE h1 SET n = 71; $of{one} $sum; $of{two} UPDATE h1 SET n = 72; $of{one} $sum"), "101\n102", 'the owner can accept that for good');
 	return is(sql(q{SELECT FROM bifang.drop_mirror('one'); CREATE ROLE ann; ALTER TABLE h2 OWNER TO ann; SET ROLE ann; DROP TABLE h2; RESET ROLE;

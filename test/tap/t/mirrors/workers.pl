@@ -73,7 +73,7 @@ sub single_mirrors
 	}
 	$pgbench->kill_kill;
 	is(join(q{ }, map { s/.*\|//rx } keys %seen), 't t t t', 'the worker moves busy single mirrors to the same moments');
-	is(join(q{ }, grep { !/is\ behind\ mirror/x } keys %errors), q{}, 'and between those, their join is refused');
+	is(join(q{ }, keys %errors), q{}, 'and their join is never refused');
 	$source->poll_query_until('postgres', q{SELECT count(*) = 0 FROM pg_stat_activity WHERE application_name = 'pgbench'});
 	return sql('DROP FOREIGN TABLE tellers, branches');
 }
