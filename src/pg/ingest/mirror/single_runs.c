@@ -145,13 +145,13 @@ move_sibling(void *arg)
 	UnregisterSnapshot(snap);
 	try_lock_for(target, BIFANG_SET_STREAM, SLOT_MS);
 	(void) bifang_set_lock(target, BIFANG_SET_STREAM, true);
-	r.set = bifang_single_existing(target);
-	if (r.set->applied_lsn < s->leader->applied_lsn &&
+	r.set = bifang_single_of(target);
+	if (r.set != NULL && r.set->applied_lsn < s->leader->applied_lsn &&
 		bifang_keep_warnings(t.row.id, run_single, &r) > 0)
 		bifang_table_log_job(
 			&t,
 			&(BifangJob){.kind = "ingest", .started_at = began, .rows = r.rows, .snapshot_id = -1});
-	s->has_arrived = r.set->applied_lsn >= s->leader->applied_lsn;
+	s->has_arrived = r.set != NULL && r.set->applied_lsn >= s->leader->applied_lsn;
 	bifang_become_again(before);
 }
 
