@@ -102,6 +102,7 @@ place_below(const Plan *plan, BifangNodeDemands place, bool is_inner)
 		!reads_all && (place.stops_early || IsA(plan, Limit) || IsA(plan, MergeJoin) || is_inner);
 	below.settings_may_change = (place.settings_may_change && !reads_all) ||
 								bifang_node_may_set_settings(place.statement->dependences, plan);
+	below.starts_late = place.starts_late || (place.settings_may_change && IsA(plan, Append));
 	below.repeats =
 		keeps_its_input(plan) && bifang_may_materialize(place.statement, plan, NULL)
 			? false
@@ -337,10 +338,13 @@ rewrite_statement(PlannedStmt *stmt, bool scrolls)
 	for (int id = list_length(stmt->subplans); id > 0; id--)
 	{
 		Plan **plan = (Plan **) &lfirst(list_nth_cell(stmt->subplans, id - 1));
-		BifangNodeDemands place = {s, .ordered = true, .stops_early = true,
+		const bool is_late = s->whole.may_set_settings || bifang_starts_cursor();
+		BifangNodeDemands place = {s,
+								   .ordered = true,
+								   .stops_early = true,
 								   .repeats = bms_is_member(id, stmt->rewindPlanIDs),
-								   .settings_may_change =
-									   s->whole.may_set_settings || bifang_starts_cursor()};
+								   .settings_may_change = is_late,
+								   .starts_late = is_late};
 
 		if (bms_is_member(id, s->shared_ctes))
 			place = (BifangNodeDemands){s, true, bms_is_member(id, s->ordered_ctes),

@@ -55,8 +55,9 @@ typedef struct BifangNodeDemands
 	Bitmapset *unused;	/* columns that a join above does not need */
 	/* Sorts may be skipped: order matters only in that rows should keep their stored order. */
 	bool spares_sorts;
-	bool
-		settings_may_change; /* by an ancestor or a cursor's client, between two rows of the node */
+	/* An ancestor or a cursor's client may change a setting between two rows of the node. */
+	bool settings_may_change;
+	bool starts_late; /* and before its first row, when its programs are compiled already */
 } BifangNodeDemands;
 
 /* Must the rows come in the order that the sort of a window, of DISTINCT or of groups gives them?

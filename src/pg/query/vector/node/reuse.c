@@ -92,20 +92,24 @@ without_aggregates(Node *node, void *context)
 }
 
 /* Does the executor read a setting for the plan after its first row? A sort, a hash table and a
- * hashed grouping have read their input by then. */
+ * hashed grouping have read their input by then, unless they stand in a later branch of an Append.
+ * An init plan runs when a row first needs its value. */
 static bool
 reads_settings_late(BifangDependences *all, Plan *plan)
 {
 	const List *children = bifang_plan_children(plan);
+	const bool groups_first = IsA(plan, Agg) && ((const Agg *) plan)->aggstrategy != AGG_SORTED;
 	const void *own =
-		IsA(plan, Agg) ? without_aggregates((Node *) list_make2(plan->targetlist, plan->qual), NULL)
-					   : (Node *) bifang_plan_expressions(plan);
+		groups_first ? without_aggregates((Node *) list_make2(plan->targetlist, plan->qual), NULL)
+					 : (Node *) bifang_plan_expressions(plan);
 
 	if (!bifang_plan_dependence(all, plan).reads_settings || IsA(plan, Sort) || IsA(plan, Hash))
 		return false;
-	if (children == NIL || bifang_expression_dependence(all, own).reads_settings)
+	if (children == NIL || IsA(plan, Append) ||
+		bifang_expression_dependence(all, plan->initPlan).reads_settings ||
+		bifang_expression_dependence(all, own).reads_settings)
 		return true;
-	if (IsA(plan, Agg) && ((const Agg *) plan)->aggstrategy != AGG_SORTED)
+	if (groups_first)
 		return false;
 	bifang_foreach (Plan *, child, children)
 		if (reads_settings_late(all, *child))
@@ -121,9 +125,10 @@ outlives_settings(const BifangSubstitute *s, BifangDependence d)
 
 	if (!d.reads_settings || statement->whole.sets_settings || d.may_set_settings)
 		return d.reads_settings;
-	return s->place.settings_may_change &&
-		   (s->place.repeats ||
-			reads_settings_late(statement->dependences, bifang_replaced_node(s)));
+	return s->place.starts_late ||
+		   (s->place.settings_may_change &&
+			(s->place.repeats ||
+			 reads_settings_late(statement->dependences, bifang_replaced_node(s))));
 }
 
 /* The executor's nodes differ in what they keep for the next run, and they read one row at a time.
