@@ -39,7 +39,8 @@ def ask(database: str, query: str) -> list[Any]:
 def main(_: Path) -> None:
     in_both("GRANT SELECT ON sales, stores, latest_sales TO loader; ANALYZE events")
     check_twins("the recipe", lambda database: attached(database).fetchall())
-    check_twins("a new table", ask, "CREATE TABLE pg.digests AS SELECT i AS id, unhex(sha256(i::text)) AS digest FROM range(400000) AS r (i); SELECT count(*) FROM pg.digests")
+    digests = "SELECT i AS id, unhex(sha256(i::text)) AS digest FROM range(400000) AS r (i)"
+    check_twins("a new table", ask, f"CREATE TABLE pg.digests AS {digests}; SELECT count(*) FROM pg.digests")
     sql("SELECT bifang.flush('digests')")
     in_both("ANALYZE digests")
     check("the new table's kind", kinds("digests"), "f")

@@ -11,17 +11,18 @@
 #include "read/format/parquet/meanings.h"
 
 #define N_ROWS 3
-#define LONG(name_)                                     \
-	{                                                   \
-		.name = name_, .type = {.kind = BF_KIND_INT64 } \
+#define LONG(name_)                                       \
+	{                                                     \
+		.name = (name_), .type = {.kind = BF_KIND_INT64 } \
 	}
-#define WIDE(name_)                                                   \
-	{                                                                 \
-		.name = name_, .type = {.kind = BF_KIND_FIXED, .length = 16 } \
+#define WIDE(name_)                                                     \
+	{                                                                   \
+		.name = (name_), .type = {.kind = BF_KIND_FIXED, .length = 16 } \
 	}
-#define NESTED(name_, kind_, fields, n)                                                       \
-	{                                                                                         \
-		.name = name_, .type = {.kind = BF_KIND_##kind_}, .children = fields, .n_children = n \
+#define NESTED(name_, kind_, fields, n)                                           \
+	{                                                                             \
+		.name = (name_), .type = {.kind = BF_KIND_##kind_}, .children = (fields), \
+		.n_children = (n)                                                         \
 	}
 
 static BfField flat[] = {LONG("p"), WIDE("i"), WIDE("u"), LONG("x")};

@@ -181,7 +181,8 @@ def java(name: str, jars: str) -> list[Any]:
     """Compiles a program of this folder, and returns the command that runs it."""
     path = f"{WORK}/classes:{PEERS}/{jars}-jars/*"
     tools = Path(os.environ["FLINK_JAVA_BIN"] if jars == "flink2" else "")
-    subprocess.run([tools / "javac", "-J-XX:TieredStopAtLevel=1", "-proc:none", "-nowarn", "-cp", path, "-d", WORK / "classes", HERE / f"{name}.java"], check=True)
+    javac = [tools / "javac", "-J-XX:TieredStopAtLevel=1", "-proc:none", "-nowarn"]
+    subprocess.run([*javac, "-cp", path, "-d", WORK / "classes", HERE / f"{name}.java"], check=True)
     return [tools / "java", *JAVA[1:], "-cp", path, name]
 
 

@@ -70,6 +70,7 @@ sub settings_for { my @values = @_; return join q{}, map { "SET ways.c$_ = '$val
 
 # `ask` makes the statements for a query and the values of its constants. A way with `prepare` runs its plan again with other values.
 # `fetches` turns the rows of one pass into the rows that all of the way's statements return.
+# `more_work` matches the queries that must work harder in that way: a volatile function of the user may change a setting, which is then no constant.
 my $typed = { ask => sub { my ($q) = @_; "$q->{text};" } };
 my @ways = (
 	'a plain cursor' => { ask => sub { my ($q) = @_; "BEGIN; DECLARE c CURSOR FOR $q->{text}; FETCH 2 c; FETCH 100 c; FETCH ALL c; COMMIT;" } },
@@ -82,7 +83,8 @@ my @ways = (
 		ask => sub { my (undef, @values) = @_; 'EXECUTE q ' . listed(map { "'$_'" } @values) . q{;} } },
 	'stable functions' => {
 		prepare => sub { my ($q, @values) = @_; 'PREPARE q AS ' . written_as($q, q{(current_setting('ways.c<number>')::<type>)}, @values) . q{;} },
-		ask => sub { my (undef, @values) = @_; settings_for(@values) . 'EXECUTE q;' } },
+		ask => sub { my (undef, @values) = @_; settings_for(@values) . 'EXECUTE q;' },
+		more_work => qr/\btick\(/x },
 	'subqueries' => { ask => sub { my ($q, @values) = @_; written_as($q, '((SELECT <value>::<type>)::<type>)', @values) . q{;} } });
 my %ways = @ways;
 
@@ -265,12 +267,13 @@ sub ask_in_all_ways
 	for my $name (grep { !$ENV{WAYS} || /$ENV{WAYS}/x } pairkeys @ways)
 	{
 		my @trials = map { trial_of($_, $ways{$name}) } @queries;
+		my $more_work = $ways{$name}{more_work};
 
 		run_trials($run, $o{warm_ups} // 0, 'results', @trials);
 		run_trials($run_twin, 0, 'twin', grep { $_->{results}[0]{error} || $_->{results}[-1]{error} } @trials);
 		cmp_ok(scalar(grep { !$_->{results}[0]{error} } @trials), '>', 0.7 * $n, "with $name, most of $n queries have an answer");
 		none_differ("with $name, they give the typed rows", map { difference($_, \&answer_difference) } @trials);
-		none_differ("with $name, they do no more work", map { difference($_, \&work_difference) } @trials);
+		none_differ("with $name, they do no more work", map { difference($_, \&work_difference) } grep { !$more_work || $_->{query}{text} !~ $more_work } @trials);
 	}
 	return counters(join q{}, map { $_->{results}[0]{plan} } @queries);
 }

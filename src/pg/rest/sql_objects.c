@@ -12,6 +12,7 @@
 #include "storage/lmgr.h"
 #include "utils/acl.h"
 #include "utils/fmgrprotos.h"
+#include "utils/snapmgr.h"
 #include "utils/syscache.h"
 
 #include "pg/catalog/key/key.h"

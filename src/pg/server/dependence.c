@@ -191,6 +191,26 @@ add_subquery(Walk *w, const SubPlan *subplan)
 	bifang_dependence_add(&w->found, bifang_expression_dependence(w->all, subplan->args));
 }
 
+/* concat is stable only because the output functions of some types are. */
+static bool
+is_immutable_concat(const Node *node)
+{
+	const FuncExpr *call = (const FuncExpr *) node;
+
+	if (!IsA(node, FuncExpr) || (call->funcid != F_CONCAT && call->funcid != F_CONCAT_WS))
+		return false;
+	bifang_foreach (const Node, argument, call->args)
+	{
+		Oid output;
+		bool is_varlena;
+
+		getTypeOutputInfo(exprType(argument), &output, &is_varlena);
+		if (func_volatile(output) != PROVOLATILE_IMMUTABLE)
+			return false;
+	}
+	return true;
+}
+
 static bool
 walk(Node *node, Walk *w)
 {
@@ -207,7 +227,8 @@ walk(Node *node, Walk *w)
 	w->found.has_effects |= IsA(node, NextValueExpr);
 	w->found.reads_settings |= IsA(node, SQLValueFunction);
 	w->found.wants_guard |= bifang_is_often_guarded(node);
-	(void) check_functions_in_node(node, note_function, &w->found);
+	if (!is_immutable_concat(node))
+		(void) check_functions_in_node(node, note_function, &w->found);
 	return walk((Node *) bifang_domain_checks_in(node), w) || expression_tree_walker(node, walk, w);
 }
 

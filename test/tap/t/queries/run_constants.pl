@@ -165,7 +165,7 @@ like_the_heap(qq{BEGIN; SET app.n = 1; DECLARE c CURSOR FOR $_; MOVE 3 c; SET ap
 	for q{SELECT (a.ts - a.id * interval '1 min')::text, current_setting('app.n') FROM @ a JOIN @ b USING (id)}, 'SELECT ts::date::text, count(*) FROM @ GROUP BY ts::date, id ORDER BY id';
 like_the_heap(qq{BEGIN; SET enable_hashagg = off; DECLARE c CURSOR FOR $_; MOVE 1 c; SET timezone = 'America/Lima'; FETCH 2 c})
 	for 'SELECT k, max(ts::text) FROM @ GROUP BY k ORDER BY k', 'SELECT 0, max(ts::text) FROM @ UNION ALL SELECT 1, max(ts::text) FROM @',
-	'SELECT count(*)::text FROM @ UNION ALL (SELECT max(ts::text) FROM @ GROUP BY k ORDER BY 1 LIMIT 2)',
+	'SELECT k, max(concat(id, ts)) FROM @ GROUP BY k ORDER BY k', 'SELECT count(*)::text FROM @ UNION ALL (SELECT max(ts::text) FROM @ GROUP BY k ORDER BY 1 LIMIT 2)',
 	'SELECT CASE WHEN k > 0 THEN (SELECT sum(extract(hour FROM ts)) FROM @) END, count(*) FROM @ GROUP BY k ORDER BY k';
 unlike(output_of("BEGIN; LOAD 'auto_explain'; SET auto_explain.log_min_duration = 0; SET auto_explain.log_analyze = on; $days; CLOSE c"), qr/ERROR|closed/x, 'a cursor need not be fetched');
 is(output_of(<<'SQL'), "c\n20000", 'the role that opens a cursor needs the privileges on its functions');

@@ -89,7 +89,7 @@ ok(commit(flink(job => 11)), 'but it can go on');
 commit(flink(late => 1));
 sql(q{SELECT bifang.expire('s', '0')});
 like(refusal(%$_), qr/refused.*already/x, 'nor can Spark or Kafka Connect repeat a checkpoint')
-	for { 'spark.sql.streaming.queryId' => 'query', 'spark.sql.streaming.epochId' => '20' }, { 'kafka.connect.offsets.control.group' => '{"0":30}' };
+	for (+{ 'spark.sql.streaming.queryId' => 'query', 'spark.sql.streaming.epochId' => '20' }, +{ 'kafka.connect.offsets.control.group' => '{"0":30}' });
 is(sql(q{SELECT sum(i) FROM s; SELECT * FROM bifang.check('s') WHERE severity = 'error'}), 263, 'the rows are what they were');
 $clock->finish;
 done_testing();
