@@ -247,6 +247,7 @@ sub none_differ
 #   settings   statements that begin the session; the caches are off unless these turn them on
 #   twin       further statements, after which the same queries read heap tables or use no vectors
 #   sorted     matches the queries whose order has no ties; by default, those that end with a LIMIT
+#   zoned      matches the queries whose join reads TimeZone; a cursor runs them row by row, so only their rows are compared
 #   warm_ups   how often each statement runs before it counts
 #   database   postgres by default
 sub ask_in_all_ways
@@ -267,7 +268,7 @@ sub ask_in_all_ways
 	for my $name (grep { !$ENV{WAYS} || /$ENV{WAYS}/x } pairkeys @ways)
 	{
 		my @trials = map { trial_of($_, $ways{$name}) } @queries;
-		my $more_work = $ways{$name}{more_work};
+		my $more_work = $name =~ /cursor/x ? $o{zoned} : $ways{$name}{more_work};
 
 		run_trials($run, $o{warm_ups} // 0, 'results', @trials);
 		run_trials($run_twin, 0, 'twin', grep { $_->{results}[0]{error} || $_->{results}[-1]{error} } @trials);

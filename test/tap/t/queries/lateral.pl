@@ -97,7 +97,7 @@ my @random = map { lateral_query() } 1 .. $ENV{QUERIES} // 400;
 agree('random subqueries give the rows of their twins', 'in_any_order', @random);
 is(sql("SELECT query || plan FROM @{[ list(@random) ]}, plan(query) WHERE plan ~ 'Scan on candidates'"), q{}, 'no top join is left to the executor');
 cmp_ok(sql("SELECT avg((plan(query) ~ 'Vector Top Join')::int) FROM @{[ list(@random) ]}"), '>', 0.8, 'most of them run as top joins');
-ask_in_all_ways($node, queries => \@random, sample => 25,
+ask_in_all_ways($node, queries => \@random, sample => 25, zoned => qr/timestamptz/x,
 	settings => 'SET search_path = l, public;', twin => 'SET search_path = h, public;');
 
 my @changes = map { lateral_change() } 1 .. ($ENV{QUERIES} // 400) / 4;
