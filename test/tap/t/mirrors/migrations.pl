@@ -80,9 +80,9 @@ SKIP:
 	my $source = '(id int PRIMARY KEY, vg int GENERATED ALWAYS AS (id + 1)); INSERT INTO s VALUES (1)';
 
 	mirrored($source, q{(id int, vg int) SERVER lake OPTIONS (primary_key 'id')});
-	like((outcome($node, q{SELECT bifang.reload_mirror('m')}))[2], qr/WARNING:  column "vg" of mirror "m" is NULL.*HINT: .*STORED/s, 'a virtual column is named');
+	like((outcome($node, q{SELECT bifang.reload_mirror('m'); TABLE m}))[2], qr/ERROR: .*column "vg" has no source/si, 'a query of a virtual column fails');
 	mirrored($source, q{(id int, vg int GENERATED ALWAYS AS (id + 1) STORED) SERVER lake OPTIONS (primary_key 'id')});
-	is(join(q{}, outcome($node, q{SELECT FROM bifang.reload_mirror('m'); TABLE m})), '01|2', 'and the hint gives its values');
+	is(join(q{}, outcome($node, q{SELECT FROM bifang.reload_mirror('m'); TABLE m})), '01|2', 'a stored one in the mirror has its values');
 }
 
 $session->quit;
