@@ -51,7 +51,7 @@ PG_CFLAGS += $(if $(IS_GCC),-Wshadow=compatible-local)
 PG_CFLAGS += $(COPT)
 IS_GCC = $(shell $(CC) -Werror -Wshadow=compatible-local -E -x c /dev/null >/dev/null 2>&1 && echo yes)
 # The sources are C23. Debian 12's GCC, which builds that system's package, knows it only as 2x.
-C23 := $(shell $(CC) -std=gnu23 -E -x c /dev/null >/dev/null 2>&1 && echo 23 || echo 2x)
+C23 = $(shell $(CC) -std=gnu23 -E -x c /dev/null >/dev/null 2>&1 && echo 23 || echo 2x)
 # Each multiplication and addition is rounded by itself, except in bf_float_multiply_add(). The tests are compiled with these flags too.
 FLOAT_CFLAGS = -ffp-contract=off
 EXPORTS = $(SRC)src/pg/entry/exports.map

@@ -83,11 +83,10 @@ if [ $# = 0 ]; then
 	beside=$!
 fi
 
-# fastparquet 2026.11 fails on pages of version 2 with NULLs.
 declare -A packages=(
 	[peers]='pyiceberg[sql-postgres,sql-sqlite,pyarrow,pyiceberg-core]==0.12.* fastavro'
 	[duckdb]='duckdb==1.4.4 duckdb-ext-iceberg duckdb-ext-avro duckdb-ext-parquet duckdb-ext-httpfs'
-	[writers]='duckdb==2.0.1 pyarrow==27.0.0 polars==2.2.0 datafusion==56.0.0 fastparquet==2026.9.0 pytz'
+	[writers]='duckdb==2.0.1 pyarrow==27.0.0 polars==2.2.0 datafusion==56.0.0 fastparquet==2026.11.0 pytz'
 	[protobuf]='protobuf==7.* grpcio-tools googleapis-common-protos'
 	[duckdb-reader]='duckdb==1.5.5 duckdb-extension-iceberg==1.5.5 duckdb-extension-avro==1.5.5 pytz'
 	[clickhouse]=chdb

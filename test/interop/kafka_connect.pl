@@ -12,7 +12,7 @@ $node->safe_psql('postgres', "CREATE SERVER k FOREIGN DATA WRAPPER bifang_fdw OP
 
 # Name, type, member, and the option that stands in for the schema.
 my @columns = ([qw(id int id)], [ 'price', 'numeric(14,2)', 'price', q{base64_scale '2'} ], [ qw(huge numeric huge), q{base64_scale '12'} ],
-	[ qw(day date day), q{unit 'days'} ], [qw(clock time clock)], [qw(at timestamptz at)], [ qw(micros timestamp micros), q{unit 'us'} ],
+	[ qw(day date day), q{unit 'days'} ], [qw(clock time clock)], [ qw(at timestamptz at), q{unit 'ms'} ], [ qw(micros timestamp micros), q{unit 'us'} ],
 	[ qw(nanos time nanos), q{unit 'ns'} ], [qw(ratio float8 ratio)], [qw(raw bytea raw)], [ qw(prices numeric[] prices), q{base64_scale '2'} ],
 	[ qw(named numeric named.a), q{base64_scale '2'} ], [ qw(paired numeric paired[0][1]), q{base64_scale '2'} ]);
 my $names = join ', ', map { $_->[0] } @columns;

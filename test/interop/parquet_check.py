@@ -107,7 +107,8 @@ def write(path, *parts):
     fields = {name: column for part in parts for name, column in part.items()}
     schema = pa.schema([pa.field(n, t, nullable=n != "req") for n, (t, _) in fields.items()])
     table = pa.table([pa.array(v, t) for t, v in fields.values()], schema=schema)
-    pq.write_table(table, path, compression="none", row_group_size=5000)
+    # fastparquet fails on pages of version 2 with NULLs.
+    pq.write_table(table, path, compression="none", row_group_size=5000, data_page_version="1.0")
 
 
 def by_pyarrow(path):
