@@ -2,7 +2,7 @@
  * net/kafka_gate.h: keeps librdkafka 2.4 to 2.9 away from a crash.
  *
  * These versions go on using freed memory if an answer with metadata gives a topic in their cache
- * another id, because it was deleted and made again (confluentinc/librdkafka, issue 4964). A topic
+ * another id, because it was deleted and made again (confluentinc/librdkafka, bug 4964). A topic
  * whose entry has expired is safe. So entries live for a few milliseconds, and a gate makes the
  * library remove those of one answer before it reads the next.
  *
