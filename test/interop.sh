@@ -90,7 +90,7 @@ declare -A packages=(
 	[protobuf]='protobuf==7.* grpcio-tools googleapis-common-protos'
 	[duckdb-reader]='duckdb==1.5.5 duckdb-extension-iceberg==1.5.5 duckdb-extension-avro==1.5.5 pytz'
 	[clickhouse]=chdb
-	[spark]=pyspark==3.5.6
+	[spark]='pyspark==3.5.6 psycopg2-binary'
 	[spark4]=pyspark==4.1.0
 )
 
@@ -292,7 +292,7 @@ read_points() (
 	eval "$(test/tools/server.sh env points)"
 	test/tools/server.sh start points fresh bifang.worker=on listen_addresses=127.0.0.1 bifang.worker_naptime=1s \
 		bifang.worker_launch_interval=1s || return
-	SERVER_LOG=$(test/tools/server.sh log points) PYTHONPATH=$("$peers" -c 'import sysconfig; print(sysconfig.get_path("purelib"))') "$@"
+	SERVER_LOG=$(test/tools/server.sh log points) "$@"
 )
 # A server of its own, with the worker and the test store. Its settings end at --; in the command, DIR stands for its directory.
 with_worker() (
@@ -310,7 +310,7 @@ with_worker() (
 	test/tools/server.sh start "$name" fresh bifang.worker=on bifang.worker_launch_interval=1s \
 		"bifang.test_store=$dir/buckets" "${settings[@]}" || return
 	install -d -m 755 -o "$SERVER_USER" "$dir/lake" "$dir/buckets" "$dir/buckets/lake"
-	PYTHONPATH=$("$peers" -c 'import sysconfig; print(sysconfig.get_path("purelib"))') "${@/#DIR/$dir}"
+	"${@/#DIR/$dir}"
 )
 points_step() {
 	local name=$1 python=$2 engine=$3 argument=$4

@@ -78,8 +78,9 @@ sub node
 	my ($sql, $generic, $bounds, $part) = @_;
 	my $there = "EXISTS (SELECT FROM %H WHERE pos / 160 = unit AND $sql)";
 
+	# An infinite time stands for a range of a file's numbers, which no Bloom filter can exclude.
 	return { sql => $sql, generic => $generic, bounds => $bounds, part => $part, both => "($bounds AND $part)",
-		contain => $sql =~ /^(v|id) = / ? $there : 'true', dict => $sql =~ /IS NULL/ ? 'true' : $there };
+		contain => $sql =~ /^(v|id) = (?!'-?infinity'::(date|timestamp))/ ? $there : 'true', dict => $sql =~ /IS NULL/ ? 'true' : $there };
 }
 
 sub parameter

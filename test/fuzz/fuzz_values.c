@@ -84,8 +84,10 @@ read_as_change(BfField member, BfEnvelope envelope, const uint8_t *data, size_t 
 							   {.path = "/i", .in_row = true, .in_primary_key = true},
 							   {.path = "/s", .in_row = true},
 							   {0}};
-	BfValueChanges changes = {
-		envelope, 1, {.encoding.format = BF_VALUES_JSON, .is_key = true}, true};
+	BfValueChanges changes = {.envelope = envelope,
+							  .n_key_columns = 1,
+							  .key = {.encoding.format = BF_VALUES_JSON, .is_key = true},
+							  .guesses_key = true};
 	BfValueSpec spec = {.value.encoding.format = BF_VALUES_JSON,
 						.bad_records = BF_BAD_NULL,
 						.schema = {0, 5, fields},

@@ -126,7 +126,7 @@ sub beside
 	return q{BEGIN; CREATE FOREIGN TABLE side () SERVER lake OPTIONS (table 'h0');} . hand_over('h0', 'side') . "$sql; DROP FOREIGN TABLE side; ALTER TABLE h0 SET (managed = 'true', read_only = 'false');";
 }
 like(sql(beside(q{INSERT INTO side VALUES ('b', 1)}) . q{
-	SELECT bifang.move_to_heap('h0')}), qr/violates check constraint/, 'a row outside the bounds is not attached');
+	SELECT bifang.move_to_heap('h0')}), qr/violates partition constraint/, 'a row outside the bounds is not attached');
 like(sql(beside('ALTER TABLE side ADD extra text') . q{
 	SELECT bifang.move_to_heap('h0')}), qr/lacks column "extra" of the lake table/, 'a column that only the lake table has is not dropped');
 my $upserts = qq{SELECT bifang.move_to_lake($old, 'lake', '{"primary_key": "s", "on_conflict": "update"}')};
