@@ -411,7 +411,7 @@ for my $each (split q{ }, $ENV{BIFANG_KINDS} // 'local remote root')
 	($source, $arguments) = source_of($lake, $kind, %settings);
 	($here, $locker, $there) = map { open_session($_) } $lake, $lake, $source;
 	must($there, 'SET client_min_messages = error; SET search_path = shop; ALTER ROLE app SUPERUSER');
-	must($there, 'CREATE PUBLICATION p FOR ALL TABLES WITH (publish_via_partition_root)') if $kind eq 'root';
+	must($there, 'CREATE PUBLICATION p FOR TABLES IN SCHEMA shop WITH (publish_via_partition_root)') if $kind eq 'root';
 	$arguments .= q{, 'p'} if $kind eq 'root';
 	batch($seed++) for 1 .. $ENV{BIFANG_BATCHES} // 1;
 	cmp_ok(($count{explained} // 0) + ($count{stopped} // 0), '<', $TABLES * ($ENV{BIFANG_BATCHES} // 1) / 2, "$kind: most histories stay exact (" . join(', ', map { "$_ $count{$_}" } sort keys %count) . ')');

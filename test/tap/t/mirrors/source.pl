@@ -149,16 +149,13 @@ sub periods
 sub excepted_and_repacked
 {
 	sql(q{SET client_min_messages = error; DROP SCHEMA copy CASCADE});
-	app('CREATE TABLE sent (id int PRIMARY KEY); CREATE TABLE held (id int PRIMARY KEY); INSERT INTO sent VALUES (1); INSERT INTO held VALUES (1)');
-	$source->safe_psql('postgres', 'CREATE PUBLICATION most FOR ALL TABLES EXCEPT (TABLE shop.held)');
-	like(($lake->psql('postgres', "SELECT bifang.mirror_schema($arguments, 'most')"))[2], qr/WARNING:.*EXCEPT/sx, 'a publication of all tables gets a warning');
-	follows('sent', 'a publication with EXCEPT');
-	is(sql(q{SELECT to_regclass('copy.held')}), q{}, 'an excepted table gets no mirror');
+	app('CREATE TABLE sent (id int PRIMARY KEY); INSERT INTO sent VALUES (1)');
+	$source->safe_psql('postgres', 'CREATE PUBLICATION most FOR ALL TABLES; CREATE PUBLICATION of_shop FOR TABLES IN SCHEMA shop');
+	like(($lake->psql('postgres', "SELECT bifang.mirror_schema($arguments, 'most')"))[2], qr/ERROR:.*EXCEPT.*HINT:.*IN\ SCHEMA/sx, 'a publication of all tables is refused');
+	sql("SELECT bifang.mirror_schema($arguments, 'of_shop')");
+	follows('sent', 'a publication of the schema');
 	app('INSERT INTO sent VALUES (2); RESET ROLE; REPACK (CONCURRENTLY) sent; DELETE FROM sent WHERE id = 1');
-	follows('sent', 'REPACK (CONCURRENTLY)');
-	$source->safe_psql('postgres', 'ALTER PUBLICATION most SET ALL TABLES');
-	await(q{SELECT state = 'following' FROM bifang.mirrors WHERE source_name = 'shop.held'});
-	return follows('held', 'a table that leaves EXCEPT');
+	return follows('sent', 'REPACK (CONCURRENTLY)');
 }
 
 rules();

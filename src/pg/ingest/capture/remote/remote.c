@@ -65,11 +65,12 @@ is_true(const BifangWire *w, int column)
 	return bifang_wire_value(w, 0, column)[0] == 't';
 }
 
-/* Is the WAL logical, and can the user have the publication whose name is the argument? */
-#define SOURCE_CHECK_SQL                                    \
-	"SELECT current_setting('wal_level') = 'logical',"      \
-	" has_database_privilege(current_database(), 'CREATE')" \
-	" OR EXISTS (SELECT FROM pg_publication WHERE pubname = %s)"
+/* Is the WAL logical, can the user have the publication whose name is the argument, and is that for
+ * all tables? */
+#define SOURCE_CHECK_SQL                                                     \
+	"SELECT current_setting('wal_level') = 'logical',"                       \
+	" has_database_privilege(current_database(), 'CREATE') OR count(*) > 0," \
+	" bool_or(puballtables) IS TRUE FROM pg_publication WHERE pubname = %s"
 
 static void
 check_server(BifangRemoteSource *s)
@@ -90,6 +91,10 @@ check_server(BifangRemoteSource *s)
 			"Set wal_level = logical there, and restart it.");
 	require(s, is_true(w, 1) || !s->owns_publication, "the user may not create a publication",
 			"Grant CREATE on the database to the user, or pass a publication.");
+	/* A table that enters and leaves EXCEPT between two rounds leaves no trace in the catalog. */
+	require(s, !is_true(w, 2) || s->upstream.version < VERSION_WITH_EXCEPT,
+			"a publication FOR ALL TABLES can leave out changes unnoticed, by its EXCEPT list",
+			"Create the publication again, FOR TABLES IN SCHEMA.");
 }
 
 /* True if the server cannot take a mirror for a synchronous standby. */
@@ -105,23 +110,6 @@ check_standby_names(BifangRemoteSource *s)
 	require(s, is_true(&s->control, 0),
 			"its synchronous_standby_names has a *, which would match the mirror",
 			"Name its standbys in that setting.");
-}
-
-/* A table that enters and leaves EXCEPT between two rounds leaves no trace in the catalog. */
-static void
-check_exceptions(BifangUpstream *u)
-{
-	if (u->version >= VERSION_WITH_EXCEPT &&
-		query(u,
-			  psprintf("SELECT 1 FROM pg_publication WHERE puballtables AND pubname = %s",
-					   quote_literal_cstr(u->publication)),
-			  false) != NIL)
-		ereport(WARNING,
-				(errmsg("publication \"%s\" can leave out changes unnoticed", u->publication),
-				 errdetail("If a table is in its EXCEPT list only for a while, the mirror can miss "
-						   "the changes of that time."),
-				 errhint("Use a publication FOR TABLES IN SCHEMA, or never add a mirrored table to "
-						 "EXCEPT.")));
 }
 
 static void
@@ -146,7 +134,6 @@ check(BifangUpstream *u, const BifangMirrorSet *set)
 									"mirrors are then copied again."),
 						  errhint("Set hot_standby_feedback = on there.")));
 	(void) bifang_publication_find(s);
-	check_exceptions(u);
 	(void) bifang_wire_run(&s->stream, "IDENTIFY_SYSTEM");
 }
 
