@@ -467,7 +467,8 @@ SELECT pg_catalog.pg_extension_config_dump('bifang.release', 'WHERE bifang.check
 
 ALTER TABLE bifang.mirror ADD faults text[], ADD stale_views oid[], ADD incomplete boolean, ADD changed_lsn pg_lsn;
 UPDATE bifang.mirror SET changed_lsn = applied_lsn;
-ALTER TABLE bifang.schema_mirror_table ADD faults text[], ADD stale_views oid[], ADD incomplete boolean, ADD stopped boolean, ADD ahead oid[];
+ALTER TABLE bifang.schema_mirror_table ADD faults text[], ADD stale_views oid[], ADD incomplete boolean, ADD stopped boolean, ADD ahead oid[], ADD changed_lsn pg_lsn;
+UPDATE bifang.schema_mirror_table t SET changed_lsn = s.applied_lsn FROM bifang.schema_mirror s WHERE s.target_schema = t.target_schema;
 COMMENT ON FUNCTION bifang.acknowledge(regclass) IS
 	'Accepts how a mirror or a fed table differs from its source now. The alerts differs and stale end, and queries of the mirror pass. Returns the number of causes.';
 

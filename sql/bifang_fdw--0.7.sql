@@ -872,7 +872,8 @@ CREATE TABLE bifang.schema_mirror_table (
 	stale_views oid[],
 	incomplete boolean,
 	stopped boolean,
-	ahead oid[]
+	ahead oid[],
+	changed_lsn pg_lsn
 ) USING heap;
 CREATE INDEX schema_mirror_table_target_idx ON bifang.schema_mirror_table (target);
 COMMENT ON TABLE bifang.schema_mirror_table IS 'The tables of mirrored schemas, and the state of each one''s mirror.';

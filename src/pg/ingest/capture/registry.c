@@ -95,10 +95,11 @@ static const Size mirror_offsets[] = {MIRROR(schema),
 									  MIRROR(stale_views),
 									  MIRROR(has.is_incomplete),
 									  MIRROR(trouble.is_lasting),
-									  MIRROR(ahead)};
+									  MIRROR(ahead),
+									  MIRROR(changed_lsn)};
 static const BifangFields mirror_fields = {"schema_mirror_table", sizeof(BifangMirror),
 										   MIRROR(row),			  lengthof(mirror_offsets),
-										   mirror_offsets,		  .n_new = 5};
+										   mirror_offsets,		  .n_new = 6};
 
 enum
 {
@@ -110,6 +111,18 @@ List *
 bifang_schema_sets(void)
 {
 	return bifang_fields_read(&set_fields, NULL, InvalidAttrNumber, InvalidOid, NULL);
+}
+
+List *
+bifang_schema_sets_seen(Snapshot snap)
+{
+	return bifang_fields_list(&set_fields, &(BifangLookup){.snap = snap});
+}
+
+List *
+bifang_mirrors_of_schema(Oid schema)
+{
+	return bifang_fields_read(&mirror_fields, NULL, COLUMN_SCHEMA, schema, NULL);
 }
 
 List *
@@ -139,7 +152,7 @@ bifang_set_of_schema(Oid schema)
 	if (set == NULL)
 		return NULL;
 	set->is_committed = !is_own;
-	set->mirrors = bifang_fields_read(&mirror_fields, NULL, COLUMN_SCHEMA, schema, NULL);
+	set->mirrors = bifang_mirrors_of_schema(schema);
 	list_sort(set->mirrors, by_name);
 	return set;
 }

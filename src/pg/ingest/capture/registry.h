@@ -15,13 +15,18 @@
 
 /* Returns the latest state of each mirrored schema (BifangMirrorSet *), without its mirrors. */
 extern List *bifang_schema_sets(void);
+/* The same as of the snapshot. */
+extern List *bifang_schema_sets_seen(Snapshot snap);
+/* Returns the latest state of a schema's mirrors (BifangMirror *), only to be read. */
+extern List *bifang_mirrors_of_schema(Oid schema);
 /* Returns the state of a mirrored schema with its mirrors, or NULL for any other schema. */
 extern BifangMirrorSet *bifang_set_of_schema(Oid schema);
 /* Returns the mirrored schema that this foreign table is a mirror in, or InvalidOid. */
 extern Oid bifang_schema_of_mirror(Oid target);
 /* Returns the latest state of a mirror of either kind, only to be read; NULL for another table. */
 extern BifangMirror *bifang_mirror_of(Oid target);
-/* The same as of the snapshot, and so with the state of the rows that the snapshot shows. */
+/* The same as of the snapshot, and so with the state of the rows that it shows; NULL: the latest.
+ */
 extern BifangMirror *bifang_mirror_seen(Oid target, Snapshot snap);
 /* Waits for BIFANG_SET_STREAM of a mirror's set, and returns the set; NULL for another table. */
 extern BifangMirrorSet *bifang_set_lock_of_mirror(Oid target);

@@ -30,13 +30,15 @@ void
 bifang_mirror_set_shape(BifangMirror *m, BfSourceShape *shape)
 {
 	const BfSourceShape *old = bifang_mirror_shape(m);
+	const bool is_same = old != NULL && bifang_json_equal(old->json, shape->json);
 	List *targets = NIL;
 
 	for (int i = 0; i < shape->n_columns; i++)
 		targets = lappend_int(targets, shape->columns[i].target);
-	m->is_changed |= old == NULL || !bifang_json_equal(old->json, shape->json) ||
-					 !equal(targets, m->has.targets);
-	m->has.stored = PointerGetDatum(shape->json);
+	m->is_changed |= !is_same || !equal(targets, m->has.targets);
+	/* Each round with changes stores the row, which then keeps its toasted value. */
+	if (!is_same || m->has.stored == 0)
+		m->has.stored = PointerGetDatum(shape->json);
 	m->has.targets = targets;
 	m->has.shape = shape;
 	m->has.by_names = false;

@@ -111,7 +111,7 @@ typedef struct BifangMirror
 	 * changed since. Without its own, as after a restore, any mirror may have changed.
 	 */
 	List *ahead;
-	/* A single mirror's rows are the source's from this position up to the set's. */
+	/* While the mirror is FOLLOWING, its rows are the source's from here to the set's position. */
 	XLogRecPtr changed_lsn;
 
 	/* The remaining members are not stored in the catalog. */

@@ -143,9 +143,9 @@ struct BifangUpstream
 	const char *history; /* identifies the source's WAL up to `reached`; NULL: unchanged */
 	bool hides_truncate; /* the publication does not publish TRUNCATE */
 	XLogRecPtr confirmed;
-	TimestampTz last_commit; /* the time of the last commit that was read */
-	XLogRecPtr changed_lsn;	 /* the end of the last commit with a change; only of a local source */
-	int64 n_changes;		 /* number of changes that the last read found */
+	TimestampTz last_commit;		   /* the time of the last commit that was read */
+	XLogRecPtr changed_lsn;			   /* the end of the last commit with a change */
+	int64 n_changes;				   /* number of changes that the last read found */
 	struct BifangSourceTables *tables; /* the cached definitions of the source's tables */
 	TimestampTz publish_at; /* when to update the publication even if no table changes; 0: never */
 	bool has_published;		/* a table has entered the publication since `tables` were read */

@@ -348,6 +348,7 @@ messages_of(const List *causes)
 /* ---- acknowledgements ---- */
 
 #define OWN_POSITION "the mirror has a position of its own"
+#define OTHER_SETS "the mirror has another position than those outside its schema"
 
 static bool
 is_acknowledged(const BifangMirror *m, const char *message)
@@ -361,6 +362,8 @@ present_messages(BifangMirror *m)
 {
 	List *messages = messages_of(causes_of(m));
 
+	if (is_acknowledged(m, OTHER_SETS))
+		messages = lappend(messages, makeString(OTHER_SETS));
 	return !OidIsValid(m->schema) || m->state != BIFANG_MIRROR_FOLLOWING
 			   ? lappend(messages, makeString(OWN_POSITION))
 			   : messages;
@@ -370,6 +373,12 @@ bool
 bifang_position_is_acknowledged(const BifangMirror *m)
 {
 	return is_acknowledged(m, OWN_POSITION);
+}
+
+bool
+bifang_other_sets_are_acknowledged(const BifangMirror *m)
+{
+	return is_acknowledged(m, OidIsValid(m->schema) ? OTHER_SETS : OWN_POSITION);
 }
 
 List *
@@ -407,7 +416,8 @@ bifang_alerts_forget_ended(BifangMirror *m)
 	m->is_changed |= list_length(m->acknowledged) != before;
 }
 
-/* A single mirror always has its own position, so consent to another cause does not cover that. */
+/* A set's position always differs from those of other sets, so consent to that lasts. Consent to
+ * another cause does not cover it. */
 int
 bifang_alerts_acknowledge(BifangMirror *m)
 {
@@ -415,6 +425,8 @@ bifang_alerts_acknowledge(BifangMirror *m)
 	const bool covers_position =
 		OidIsValid(m->schema) || n == 0 || bifang_position_is_acknowledged(m);
 
+	if (OidIsValid(m->schema) && n == 0 && m->state == BIFANG_MIRROR_FOLLOWING)
+		m->acknowledged = lappend(m->acknowledged, makeString(OTHER_SETS));
 	m->faults = m->stale_views = NIL;
 	m->acknowledged = covers_position ? present_messages(m) : messages_of(causes_of(m));
 	m->is_changed = true;

@@ -24,6 +24,8 @@ extern List *bifang_open_causes(BifangMirror *m);
 extern bool bifang_mirror_is_stopped(const BifangMirror *m);
 /* True if the owner has accepted that the mirror shows another moment than other mirrors. */
 extern bool bifang_position_is_acknowledged(const BifangMirror *m);
+/* True if the owner has accepted that for good, for the mirrors of other sets. */
+extern bool bifang_other_sets_are_acknowledged(const BifangMirror *m);
 
 /*
  * Records the former names of the renamed table and columns that views use. Call it before `now` is

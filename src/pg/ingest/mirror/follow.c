@@ -201,8 +201,10 @@ note_new_rows(const Following *f)
 
 	if (!is_reshaped && f->replay.n_changes == 0)
 		return;
-	m->has_new_rows = true;
-	m->changed_lsn = is_reshaped ? u->reached : u->changed_lsn;
+	m->has_new_rows = m->is_changed = true;
+	/* A mirror that has waited may have changes from an earlier connection. */
+	m->changed_lsn =
+		is_reshaped || m->state != BIFANG_MIRROR_FOLLOWING ? u->reached : u->changed_lsn;
 }
 
 static void

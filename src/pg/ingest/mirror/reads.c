@@ -19,6 +19,7 @@
 #include "pg/ingest/hooks.h"
 #include "pg/ingest/mirror/alerts.h"
 #include "pg/ingest/mirror/internal.h"
+#include "pg/ingest/mirror/positions.h"
 #include "pg/ingest/mirrors.h"
 #include "pg/server/dump_script.h"
 #include "pg/server/host.h"
@@ -121,63 +122,6 @@ mirror_behind(Oid relid, Snapshot snap)
 	return OidIsValid(writer) && writer != relid ? bifang_mirror_seen(writer, snap) : NULL;
 }
 
-/* ---- two mirrors ---- */
-
-static bool
-is_single(const BifangMirror *m)
-{
-	return !OidIsValid(m->schema);
-}
-
-/* The mirrors of one schema advance together, and so do all single mirrors. Two of these groups
- * never stop at the same position while their sources are written. */
-static bool
-advance_together(const BifangMirror *a, const BifangMirror *b)
-{
-	return a->schema == b->schema;
-}
-
-/* True if `other` may have rows that are newer than the last moment which `m` is known to show. */
-static bool
-is_behind(const BifangMirror *m, const BifangMirror *other)
-{
-	if (is_single(m))
-		return m->state != BIFANG_MIRROR_FOLLOWING || other->changed_lsn > m->applied_lsn;
-	return m->state != BIFANG_MIRROR_FOLLOWING &&
-		   (bifang_mirror_has_ended(m) || !list_member_oid(m->ahead, m->target) ||
-			list_member_oid(m->ahead, other->target));
-}
-
-static void
-refuse_pair(const BifangMirror *m, const BifangMirror *other)
-{
-	const char *remedy =
-		is_single(m) ? "Call bifang.ingest() for it as the owner of both, or try again later."
-		: bifang_mirror_has_ended(m)
-			? "Its source was dropped, or is excluded."
-			: "Try again when the view bifang.mirrors shows the state following.";
-
-	ereport(ERROR,
-			(errcode(bifang_mirror_has_ended(m) ? ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE
-												: ERRCODE_T_R_SERIALIZATION_FAILURE),
-			 errmsg("mirror \"%s\" is behind mirror \"%s\"", get_rel_name(m->target),
-					get_rel_name(other->target)),
-			 errdetail("The statement could see a transaction's changes in only one of them."),
-			 errhint("%s To read it as it is, call bifang.acknowledge('%s').", remedy,
-					 bifang_qualified_name(m->target))));
-}
-
-/* If each two mirrors show a common moment, then all of them do. */
-static void
-check_positions(const List *mirrors)
-{
-	bifang_foreach (const BifangMirror, m, mirrors)
-		bifang_foreach (const BifangMirror, other, mirrors)
-			if (m->target != other->target && advance_together(m, other) && is_behind(m, other) &&
-				!bifang_position_is_acknowledged(m))
-				refuse_pair(m, other);
-}
-
 /* ---- readers ---- */
 
 static void
@@ -197,7 +141,7 @@ check_tables(const PlannedStmt *stmt, const List *relids, Snapshot snap)
 		if (m != NULL)
 			mirrors = lappend(mirrors, m);
 	}
-	check_positions(mirrors);
+	bifang_positions_check(mirrors, snap);
 }
 
 /* A backup must not fail. It has the recorded states too, so its mirrors fail in the same way. */

@@ -19,6 +19,7 @@
 #include "pg/catalog/identity.h"
 #include "pg/ingest/mirror/faults.h"
 #include "pg/ingest/mirror/internal.h"
+#include "pg/ingest/mirror/positions.h"
 #include "pg/ingest/mirror/staging.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
@@ -340,7 +341,7 @@ run_further_pass(BifangRun *r, bool is_exact)
 		refuse_slot(r->set, problem);
 }
 
-/* The steps of a copy wait for the position. */
+/* The steps of a copy wait for the position, and so does a join with another set's mirror. */
 static bool
 is_worth_storing(const BifangRun *r, TimestampTz stored_at, XLogRecPtr stored_lsn)
 {
@@ -353,7 +354,8 @@ is_worth_storing(const BifangRun *r, TimestampTz stored_at, XLogRecPtr stored_ls
 		worth |= m->is_changed || m->is_removed ||
 				 (m->state == BIFANG_MIRROR_COPYING && !bifang_set_is_local(r->set) &&
 				  r->set->applied_lsn > stored_lsn);
-	return worth;
+	return worth ||
+		   (r->set->applied_lsn > stored_lsn && bifang_other_set_is_ahead(r->set, stored_lsn));
 }
 
 /* A follower commits a new slot before it reads it. */

@@ -2,9 +2,9 @@
  * pg/ingest/mirror/single_runs.c: see single_runs.h.
  *
  * A single mirror shows its source at each position from its changed_lsn to its applied_lsn, and a
- * join needs a position that both sides show (reads.c). So the transaction that moves one mirror
- * also moves each sibling that is behind the newest change. A sibling that cannot move stays, and
- * only its joins fail.
+ * join needs a position that both sides show (positions.c). So the transaction that moves one
+ * mirror also moves each sibling that is behind the newest change. A sibling that cannot move
+ * stays, and only its joins fail.
  */
 #include "pg/ingest/mirror/single_runs.h"
 

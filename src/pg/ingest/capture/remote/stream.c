@@ -296,6 +296,8 @@ take(Reading *r, int length)
 	{
 		u->reached = f.lsn;
 		u->last_commit = f.time;
+		if (is_last(r))
+			u->changed_lsn = f.lsn;
 		r->xid = InvalidTransactionId;
 	}
 	else if (f.kind != '\0')

@@ -1,0 +1,225 @@
+/*
+ * pg/ingest/mirror/positions.c: see positions.h.
+ *
+ * A mirror that follows shows its source at each position from its changed_lsn to its set's
+ * applied_lsn. Mirrors have a common moment if each two of these ranges overlap. Within a schema's
+ * set they do, because one transaction moves the whole set.
+ *
+ * Two sets move in transactions of their own, so a snapshot nearly always finds one of them behind.
+ * A later round of that set which leaves the mirror's rows alone extends the range, also for the
+ * earlier snapshot. A statement therefore waits for the follower's next round before it gives up.
+ */
+#include "pg/ingest/mirror/positions.h"
+
+#include "access/xact.h"
+#include "access/xlog.h"
+#include "utils/builtins.h"
+#include "utils/lsyscache.h"
+#include "utils/memutils.h"
+
+#include "pg/ingest/capture/locks.h"
+#include "pg/ingest/capture/registry.h"
+#include "pg/ingest/capture/singles.h"
+#include "pg/ingest/mirror/alerts.h"
+#include "pg/server/lists.h"
+#include "pg/server/sql.h"
+
+#define PATIENCE_MS 2000 /* four rounds of a follower */
+#define LOOK_MS 20
+
+static bool
+is_single(const BifangMirror *m)
+{
+	return !OidIsValid(m->schema);
+}
+
+/* ---- refusals ---- */
+
+static const char *
+remedy(const BifangMirror *m)
+{
+	if (is_single(m))
+		return "Call bifang.ingest() for it as the owner of both, or try again later.";
+	if (bifang_mirror_has_ended(m))
+		return "Its source was dropped, or is excluded.";
+	if (m->state != BIFANG_MIRROR_FOLLOWING)
+		return "Try again when the view bifang.mirrors shows the state following.";
+	return psprintf("Call bifang.ingest_schema(%s), or try again.",
+					quote_literal_cstr(get_namespace_name(m->schema)));
+}
+
+/* A single mirror that is acknowledged leaves its siblings too, so the hint prefers a schema's. */
+static void
+refuse(const BifangMirror *m, const BifangMirror *other)
+{
+	const Oid to_accept = is_single(m) && !is_single(other) ? other->target : m->target;
+
+	ereport(ERROR, (errcode(bifang_mirror_has_ended(m) ? ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE
+													   : ERRCODE_T_R_SERIALIZATION_FAILURE),
+					errmsg("mirror \"%s\" is behind mirror \"%s\"", get_rel_name(m->target),
+						   get_rel_name(other->target)),
+					errdetail("Queries could see a transaction's changes in only one of them."),
+					errhint("%s To accept that, call bifang.acknowledge(%s).", remedy(m),
+							quote_literal_cstr(bifang_qualified_name(to_accept)))));
+}
+
+/* ---- the mirrors of one schema, or single ones ---- */
+
+/* True if `other` may have rows that are newer than the last moment which `m` is known to show. */
+static bool
+is_behind_sibling(const BifangMirror *m, const BifangMirror *other)
+{
+	if (is_single(m))
+		return m->state != BIFANG_MIRROR_FOLLOWING || other->changed_lsn > m->applied_lsn;
+	return m->state != BIFANG_MIRROR_FOLLOWING &&
+		   (bifang_mirror_has_ended(m) || !list_member_oid(m->ahead, m->target) ||
+			list_member_oid(m->ahead, other->target));
+}
+
+/* ---- the mirrors of different sets ---- */
+
+/* Returns the mirror's source and position from a list of sets. A single mirror has no such row. */
+static BifangMirrorSet
+set_among(const List *sets, const BifangMirror *m)
+{
+	bifang_foreach (const BifangMirrorSet, set, sets)
+		if (set->schema == m->schema)
+			return *set;
+	return (BifangMirrorSet){.applied_lsn = m->applied_lsn};
+}
+
+/* Returns the latest position at which the source had the rows that `m` shows, or 0 if the mirror
+ * has other rows by now. The set is read first, so no change can lie before its position unseen. */
+static XLogRecPtr
+unchanged_until(const BifangMirror *m)
+{
+	const List *sets = bifang_schema_sets();
+	const BifangMirror *now = bifang_mirror_seen(m->target, NULL);
+
+	if (now == NULL || now->state != BIFANG_MIRROR_FOLLOWING || now->schema != m->schema ||
+		now->changed_lsn != m->changed_lsn)
+		return InvalidXLogRecPtr;
+	return set_among(sets, now).applied_lsn;
+}
+
+/* A standby cannot tell whether the primary has a follower. */
+static bool
+stays_unchanged_until(const BifangMirror *m, XLogRecPtr lsn, int *waited_ms)
+{
+	for (;; *waited_ms += LOOK_MS)
+	{
+		const XLogRecPtr until = unchanged_until(m);
+
+		if (until >= lsn || until == InvalidXLogRecPtr || is_single(m) ||
+			*waited_ms >= PATIENCE_MS ||
+			!(RecoveryInProgress() || bifang_set_is_locked(m->schema, BIFANG_SET_FOLLOWER)))
+			return until >= lsn;
+		bifang_mirror_pause(LOOK_MS);
+	}
+}
+
+/* A check of the pairs of some mirrors. */
+typedef struct Check
+{
+	Snapshot snap;
+	const List *sets; /* as `snap` sees them; NIL until a pair needs them */
+	int waited_ms;
+} Check;
+
+static bool
+is_behind_other_set(Check *c, const BifangMirror *m, const BifangMirror *other)
+{
+	BifangMirrorSet set;
+
+	if (c->sets == NIL)
+		c->sets = bifang_schema_sets_seen(c->snap);
+	set = set_among(c->sets, m);
+	if (set.asked.source_server != set_among(c->sets, other).asked.source_server ||
+		bifang_other_sets_are_acknowledged(m) || bifang_other_sets_are_acknowledged(other))
+		return false;
+	return m->state != BIFANG_MIRROR_FOLLOWING ||
+		   (other->changed_lsn > set.applied_lsn &&
+			!stays_unchanged_until(m, other->changed_lsn, &c->waited_ms));
+}
+
+static void
+check_pair(Check *c, const BifangMirror *m, const BifangMirror *other)
+{
+	if (m->target != other->target &&
+		(m->schema == other->schema ? is_behind_sibling(m, other)
+									: is_behind_other_set(c, m, other)) &&
+		!bifang_position_is_acknowledged(m))
+		refuse(m, other);
+}
+
+/* ---- transactions with one snapshot ---- */
+
+/* The foreign tables of the mirrors that the transaction has read, in TopTransactionContext. */
+static List *read_before = NIL;
+
+static void
+forget_reads(void *arg)
+{
+	read_before = NIL;
+}
+
+static void
+note_reads(const List *mirrors)
+{
+	static MemoryContextCallback at_end = {forget_reads};
+	const MemoryContext caller = MemoryContextSwitchTo(TopTransactionContext);
+
+	if (read_before == NIL)
+		MemoryContextRegisterResetCallback(TopTransactionContext, &at_end);
+	bifang_foreach (const BifangMirror, m, mirrors)
+		read_before = list_append_unique_oid(read_before, m->target);
+	MemoryContextSwitchTo(caller);
+}
+
+/* Mirrors that were all read before have passed the check together. */
+void
+bifang_positions_check(List *mirrors, Snapshot snap)
+{
+	Check c = {snap};
+	List *all = list_copy(mirrors);
+	bool has_new = false;
+
+	bifang_foreach (const BifangMirror, m, mirrors)
+		has_new |= !list_member_oid(read_before, m->target);
+	if (!has_new)
+		return;
+	bifang_foreach_oid (target, read_before)
+	{
+		BifangMirror *m = bifang_mirror_seen(target, snap);
+
+		if (m != NULL)
+			all = lappend(all, m);
+	}
+	bifang_foreach (const BifangMirror, m, mirrors)
+		bifang_foreach (const BifangMirror, other, list_copy_tail(all, foreach_current_index(m)))
+		{
+			check_pair(&c, m, other);
+			check_pair(&c, other, m);
+		}
+	if (IsolationUsesXactSnapshot())
+		note_reads(mirrors);
+}
+
+/* ---- followers ---- */
+
+bool
+bifang_other_set_is_ahead(const BifangMirrorSet *set, XLogRecPtr lsn)
+{
+	List *mirrors = NIL;
+
+	bifang_foreach (const BifangMirrorSet, other, bifang_schema_sets())
+		if (other->schema != set->schema && other->asked.source_server == set->asked.source_server)
+			mirrors = list_concat(mirrors, bifang_mirrors_of_schema(other->schema));
+	bifang_foreach (const BifangMirrorSet, single,
+					bifang_set_is_local(set) ? bifang_singles() : NIL)
+		mirrors = list_concat(mirrors, single->mirrors);
+	bifang_foreach (const BifangMirror, m, mirrors)
+		if (m->changed_lsn > lsn && m->changed_lsn <= set->applied_lsn)
+			return true;
+	return false;
+}

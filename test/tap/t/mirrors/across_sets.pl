@@ -1,0 +1,118 @@
+# The mirrors of two schemas of one source, and a schema's beside a single one, are joined only at a common moment.
+use strict;
+use warnings;
+use PostgreSQL::Test::Cluster;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Lake;
+use Mirrors qw(allow_mirrors source_of await_following);
+use Peer;
+
+my %settings = (fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none', client_min_messages => 'error', wal_writer_delay => '5ms');
+my ($lake, $source, $here, $there);
+my $total = 'SELECT a.n + b.n FROM copy.a, bank_copy.b';
+my %ingest = map { $_ => "SELECT FROM bifang.ingest_schema('$_');" } qw(copy bank_copy);
+my $all = "$ingest{copy} $ingest{bank_copy} $ingest{copy}";
+
+# Returns the rows, and then the SQLSTATE of each error.
+sub sql { my ($sql) = @_; return said($here, $sql) =~ s/^(\w{5}):\ .*/$1/gmrx; }
+sub app { my ($sql) = @_; return said($there, $sql); }
+sub transfer { return app('BEGIN; UPDATE shop.a SET n = n - 30; UPDATE bank.b SET n = n + 30; COMMIT'); }
+
+sub start
+{
+	my ($kind) = @_;
+
+	$lake = new_lake("across_$kind", %settings, 'bifang.worker_naptime' => '1h', 'bifang.worker_launch_interval' => 1);
+	allow_mirrors($lake);
+	$lake->restart;
+	($source, my $arguments) = source_of($lake, $kind, %settings);
+	($here, $there) = map { open_session($_) } $lake, $source;
+	app(q{CREATE SCHEMA bank AUTHORIZATION app; SET ROLE app; CREATE TABLE shop.a (id int PRIMARY KEY, n int); INSERT INTO shop.a VALUES (1, 100);
+		CREATE TABLE shop.names (LIKE shop.a INCLUDING ALL); INSERT INTO shop.names VALUES (1, 5); CREATE TABLE bank.b (LIKE shop.a INCLUDING ALL); INSERT INTO bank.b VALUES (1, 0)});
+	sql("SELECT FROM bifang.mirror_schema($_)") for $arguments, $arguments =~ s/'shop',\ 'copy'/'bank', 'bank_copy'/rx;
+	return sql($all);
+}
+
+sub two_schemas
+{
+	my ($kind) = @_;
+	my $apart = 'SELECT n FROM copy.a; SELECT n FROM bank_copy.b';
+
+	is(sql($total), 100, "$kind: two schemas are joined");
+	transfer();
+	is(sql("$total; $ingest{bank_copy} $total"), "100\n40001", 'but not while only one has a transaction');
+	is(sql("BEGIN; $apart; COMMIT"), "100\n30", 'statements with snapshots of their own answer');
+	is(sql("BEGIN ISOLATION LEVEL REPEATABLE READ; $apart; ROLLBACK; SELECT n FROM bank_copy.b"), "100\n30\n40001", 'those of one snapshot count as a join');
+	like(($lake->psql('postgres', $total))[2], qr/"a"\ is\ behind\ mirror\ "b".*HINT:.*ingest_schema\('copy'\).*acknowledge\('copy.a'\)/sx, 'the error names the ways out');
+	is(sql("$ingest{copy} $total"), 100, 'the ingest of the other one ends the refusal');
+	transfer();
+	is(sql("$ingest{copy} $total"), '40001', 'either can be the one that is behind');
+	sql($ingest{bank_copy});
+
+	# The snapshot has the later position of one schema, and the other's rows stay the same up to there.
+	app('UPDATE shop.a SET n = n + 1; UPDATE shop.a SET n = n - 1');
+	sql("$ingest{copy} BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1");
+	is(sql('SELECT m.n + b.n FROM copy.names m, bank_copy.b'), 65, 'a table that has not changed is joined at the earlier position');
+	$lake->safe_psql('postgres', $ingest{bank_copy});
+	is(sql("$total; COMMIT"), 100, 'a later ingest without changes vouches for an earlier snapshot');
+	transfer();
+	sql("$ingest{copy} BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1");
+	$lake->safe_psql('postgres', $ingest{bank_copy});
+	return is(sql("$total; ROLLBACK"), '40001', 'one with changes does not');
+}
+
+sub beside_single
+{
+	my ($kind) = @_;
+	my $sum = 'SELECT a.n + o.n FROM copy.a, one o';
+	my $of_one = q{SELECT FROM bifang.ingest('one');};
+
+	sql(q{CREATE TABLE h (id int PRIMARY KEY, n int); INSERT INTO h VALUES (1, 0); SELECT bifang.create_mirror('h', 'one', 'lake')});
+	if ($kind eq 'remote')
+	{
+		app('UPDATE shop.a SET n = 10');
+		return is(sql("UPDATE h SET n = 1; $of_one $sum"), 11, 'the mirrors of different sources have no common moment to keep');
+	}
+	is(sql("$ingest{copy} $sum"), 10, 'a single mirror is joined with a schema\'s');
+	is(sql("BEGIN; UPDATE shop.a SET n = n - 5; UPDATE h SET n = n + 5; COMMIT; $of_one $sum"), '40001', 'but not if it is ahead');
+	is(sql("$ingest{copy} BEGIN; UPDATE shop.a SET n = n + 5; UPDATE h SET n = n - 5; COMMIT; $ingest{copy} $sum"), '40001', 'or behind');
+	is(sql("$of_one $sum"), 10, 'until its ingest');
+	return sql(q{SELECT FROM bifang.drop_mirror('one')});
+}
+
+# An idle follower stores its position only once an hour here, unless another schema is ahead.
+sub with_followers
+{
+	start_worker($lake);
+	$lake->poll_query_until('postgres', q{SELECT count(*) = 2 FROM pg_stat_activity WHERE backend_type ~ '^bifang mirror'});
+	app('UPDATE shop.a SET n = 77');
+	$lake->poll_query_until('postgres', 'SELECT n = 77 FROM copy.a');
+	ok($lake->poll_query_until('postgres', "SELECT ($total) = 167"), 'the follower of an idle schema keeps up with a busy one');
+	stop_worker($lake);
+	return $lake->poll_query_until('postgres', q{SELECT count(*) = 0 FROM pg_stat_activity WHERE backend_type ~ '^bifang mirror'});
+}
+
+sub acknowledged
+{
+	transfer();
+	sql(q{SELECT FROM bifang.acknowledge('copy.a')});
+	is(sql("$ingest{bank_copy} $total"), 197, 'the owner can accept such joins');
+	sql($ingest{copy});
+	transfer();
+	is(sql("$ingest{copy} $total"), 137, 'for good, and whichever is behind');
+	app('UPDATE shop.names SET n = 6');
+	return is(sql("$ingest{copy} SELECT m.n + b.n FROM copy.names m, bank_copy.b"), '40001', 'but only for that mirror');
+}
+
+for my $kind (qw(local remote))
+{
+	start($kind);
+	two_schemas($kind);
+	beside_single($kind);
+	with_followers();
+	acknowledged();
+	$_->quit for $here, $there;
+	$_->stop for $lake, $kind eq 'remote' ? $source : ();
+}
+done_testing();
