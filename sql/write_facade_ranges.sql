@@ -47,8 +47,21 @@ RESET plan_cache_mode;
 SELECT id FROM lake WHERE ctid >= '(5,0)' ORDER BY id LIMIT 1;
 SELECT plan_lines($$SELECT id FROM lake WHERE ctid >= '(5,0)'$$, true, 'Scan');
 
--- A client that resumes after the ctid which it saw loses no row.
+-- A client cannot resume at the ctid which it saw, or at the next one. Nor can it at a heap's row that sorts before.
 COPY (SELECT ctid, ctid::text, id FROM parent WHERE ctid > '(0,0)' AND id IN (1, 11, 3001) ORDER BY id) TO STDOUT;
+SELECT ctid AS seen FROM lake WHERE ctid > '(0,0)' AND id = 11 \gset
+SET plan_cache_mode = force_generic_plan;
+PREPARE rest (tid) AS SELECT count(*) FROM lake WHERE $1 < ctid;
+SELECT left(failure(format(q, :'seen')), 60) FROM unnest(ARRAY[
+	$$SELECT ctid, id FROM lake WHERE ctid > %L AND ctid <= '(5,0)'$$,
+	$$SELECT id FROM lake WHERE ctid >= %L$$,
+	$$SELECT id FROM lake WHERE NOT ctid <= (SELECT %L::tid)$$,
+	$$EXECUTE rest(%L)$$,
+	$$SELECT id FROM lake WHERE ctid >= '(0,50001)'$$,
+	$$SELECT ctid, id FROM parent WHERE ctid > '(0,1)' ORDER BY ctid$$]) q;
+EXECUTE rest('(0,0)');
+EXECUTE rest('(0,65535)');
+RESET plan_cache_mode;
 CREATE TABLE copied (id int);
 INSERT INTO copied SELECT id FROM lake WHERE ctid < '(1,0)';
 SELECT count(*) FROM copied;

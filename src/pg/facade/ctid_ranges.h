@@ -4,8 +4,9 @@
  * Rows have no lasting ctid, so the range that contains (0,1) gets all of them. Every way to divide
  * a heap has exactly one such range, whatever number of pages the client assumes.
  *
- * Some clients also select the ctid, to resume after it. They see (0,0), which names no row of any
- * table. A client that resumes there reads all rows again, and so loses none.
+ * Some clients also select the ctid, to resume after it. All rows show (0,50000), which names no
+ * row of a heap. A range that begins after (0,1) and before the end of those rows is refused,
+ * because nobody knows which of them the client has got.
  */
 #ifndef BIFANG_PG_FACADE_CTID_RANGES_H
 #define BIFANG_PG_FACADE_CTID_RANGES_H
@@ -14,6 +15,10 @@
 
 #include "executor/tuptable.h"
 #include "nodes/pathnodes.h"
+
+/* Beyond the rows of a heap page and of scan/read/ctid.h; below 65535, which ends a client's page.
+ */
+#define BIFANG_PLACEHOLDER_OFFSET 50000
 
 /* Takes ctid out of the scan's range conditions, unless the statement changes or locks rows. */
 extern void bifang_resolve_ctid_ranges(PlannerInfo *root, RelOptInfo *rel);
@@ -24,7 +29,7 @@ extern bool bifang_returns_ctid_range(const PlannerInfo *root);
 static inline void
 bifang_set_placeholder_ctid(TupleTableSlot *slot)
 {
-	ItemPointerSet(&slot->tts_tid, 0, InvalidOffsetNumber);
+	ItemPointerSet(&slot->tts_tid, 0, BIFANG_PLACEHOLDER_OFFSET);
 }
 
 #endif

@@ -55,7 +55,7 @@ bifang_ctid_row(ItemPointer ctid, BifangSource *source, int64 *row)
 {
 	BfRowBlock block;
 
-	if (!ItemPointerIsValid(ctid))
+	if (!ItemPointerIsValid(ctid) || ItemPointerGetOffsetNumber(ctid) > BF_BLOCK_ROWS)
 		return false;
 	block = bf_row_blocks_at(blocks, ItemPointerGetBlockNumber(ctid));
 	*source = (BifangSource){block.source, block.file};
