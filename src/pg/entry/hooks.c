@@ -356,8 +356,6 @@ run_utility(PlannedStmt *planned, const char *text, bool is_read_only,
 	bifang_check_utility_role(planned->utilityStmt);
 	bifang_utility_check_preloading(planned->utilityStmt);
 	follow_restore(planned);
-	if (IsA(planned->utilityStmt, CallStmt))
-		planned = bifang_replace_arguments(planned);
 	if (IsA(planned->utilityStmt, VacuumStmt))
 		translate = bifang_vacuum;
 	if (IsA(planned->utilityStmt, GrantStmt))
@@ -375,7 +373,8 @@ on_utility(PlannedStmt *planned, const char *text, bool is_read_only, ProcessUti
 		   QueryCompletion *completion)
 {
 	WITH_ROW_USE(bifang_row_use_of_utility(planned->utilityStmt),
-				 run_utility(planned, text, is_read_only, context, params, env, dest, completion));
+				 run_utility(bifang_replace_arguments(planned, text), text, is_read_only, context,
+							 params, env, dest, completion));
 }
 
 /* A single mirror ends before its lake table leaves the catalog. */
