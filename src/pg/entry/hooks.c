@@ -283,6 +283,7 @@ start_executor(QueryDesc *query, int eflags)
 		MemoryContextSetParent(plan_cxt, query->estate->es_query_cxt);
 	if (early != NULL)
 		bifang_run_usage(query) = early;
+	bifang_watch_joined_settings(query);
 	bifang_check_past(query);
 	bifang_check_unchecked(query);
 	/* The leader has checked the part of its plan that it gives to a parallel worker. */
@@ -307,6 +308,7 @@ run_executor(QueryDesc *query, BIFANG_RUN_PARAMETERS)
 	const Oid dumped = bifang_utility_dumped_table();
 	BifangIdentitySwitch caller = {0};
 
+	bifang_check_joined_settings(query, direction);
 	if (runs_alone)
 		bifang_capture_set("max_parallel_workers", "0");
 	if (OidIsValid(dumped))

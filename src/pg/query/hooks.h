@@ -43,6 +43,11 @@ extern PlannedStmt *bifang_plan_subqueries(Query *q, const BifangPlanner *planne
 /* Plans any statement. A cursor gets the plan that its query has when it is typed. */
 extern PlannedStmt *bifang_plan_statement(Query *q, const BifangPlanner *planner);
 
+/* After ExecutorStart(): notes a cursor whose subqueries have become joins that read settings. */
+extern void bifang_watch_joined_settings(const QueryDesc *run);
+/* Before ExecutorRun(): raises 55000 if one of them has changed since that cursor's first fetch. */
+extern void bifang_check_joined_settings(const QueryDesc *run, ScanDirection direction);
+
 /*
  * Puts the parameters of a custom plan into the query, before it is planned. Returns a copy for
  * bifang_binding_keep, or NULL if the query cannot scan one of our tables.

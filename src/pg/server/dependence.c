@@ -7,6 +7,7 @@
 #include "catalog/pg_proc.h"
 #include "miscadmin.h"
 #include "parser/parsetree.h"
+#include "utils/builtins.h"
 #include "utils/fmgroids.h"
 #include "utils/hsearch.h"
 #include "utils/lsyscache.h"
@@ -147,6 +148,8 @@ bifang_dependence_add(BifangDependence *to, BifangDependence more)
 	to->rehashes |= more.rehashes;
 	to->wants_guard |= more.wants_guard;
 	to->reads_settings |= more.reads_settings;
+	to->named_settings = list_concat_unique(to->named_settings, more.named_settings);
+	to->reads_unknown_settings |= more.reads_unknown_settings;
 	to->sets_settings |= more.sets_settings;
 	to->may_set_settings |= more.may_set_settings;
 }
@@ -156,6 +159,7 @@ of_subplan(BifangDependences *all, int plan_id)
 {
 	BifangDependence d = bifang_plan_dependence(all, list_nth(all->stmt->subplans, plan_id - 1));
 
+	d.named_settings = list_copy(d.named_settings);
 	d.subplans = bms_add_member(bms_copy(d.subplans), plan_id);
 	return d;
 }
@@ -170,6 +174,8 @@ note_function(Oid function, void *arg)
 	found->has_effects |= volatility == PROVOLATILE_VOLATILE &&
 						  (function != BIFANG_F_RANDOM || !bifang_vector_random);
 	found->reads_settings |= volatility == PROVOLATILE_STABLE;
+	found->reads_unknown_settings |=
+		volatility == PROVOLATILE_STABLE && function >= FirstNormalObjectId;
 	found->sets_settings |= function == F_SET_CONFIG;
 	found->may_set_settings |=
 		volatility == PROVOLATILE_VOLATILE && function >= FirstGenbkiObjectId;
@@ -211,11 +217,37 @@ is_immutable_concat(const Node *node)
 	return true;
 }
 
+static void
+note_named_setting(const FuncExpr *call, BifangDependence *found)
+{
+	const Const *name;
+
+	if (call->funcid != F_CURRENT_SETTING_TEXT && call->funcid != F_CURRENT_SETTING_TEXT_BOOL)
+		return;
+	name = linitial(call->args);
+	if (!IsA(name, Const))
+		found->reads_unknown_settings = true;
+	else if (!name->constisnull)
+		found->named_settings = list_append_unique(
+			found->named_settings, makeString(TextDatumGetCString(name->constvalue)));
+}
+
 static bool
 walk(Node *node, Walk *w)
 {
 	if (node == NULL)
 		return false;
+	if (IsA(node, Query))
+	{
+		Query *q = (Query *) node;
+
+		w->found.may_set_settings |=
+			q->resultRelation > 0 &&
+			bifang_target_may_set_settings(rt_fetch(q->resultRelation, q->rtable)->relid);
+		return query_tree_walker(q, walk, w, QTW_IGNORE_JOINALIASES);
+	}
+	if (IsA(node, FuncExpr))
+		note_named_setting((const FuncExpr *) node, &w->found);
 	if (IsA(node, SubPlan))
 	{
 		add_subquery(w, (const SubPlan *) node);

@@ -23,9 +23,11 @@ typedef struct BifangDependence
 	bool rehashes; /* there is a hashed subquery with parameters */
 	/* An expression can fail for ordinary values (bifang_is_often_guarded). */
 	bool wants_guard;
-	bool reads_settings;   /* a stable function is called */
-	bool sets_settings;	   /* set_config() is called */
-	bool may_set_settings; /* a user's volatile function is called, also by a written table */
+	bool reads_settings;		 /* a stable function is called */
+	List *named_settings;		 /* String nodes: the constant names that current_setting() gets */
+	bool reads_unknown_settings; /* it gets another name, or a user's stable function is called */
+	bool sets_settings;			 /* set_config() is called */
+	bool may_set_settings;		 /* a user's volatile function is called, also by a written table */
 } BifangDependence;
 
 extern void bifang_dependence_add(BifangDependence *to, BifangDependence more);
@@ -41,7 +43,7 @@ extern BifangDependences *bifang_dependences_new(const PlannedStmt *stmt);
 extern BifangDependence bifang_plan_dependence(BifangDependences *all, const Plan *plan);
 /*
  * Returns the parameters, subplans and kinds of functions that `e` depends on. `e` is an
- * expression, a list or NULL.
+ * expression, a list or NULL. It may also be a query or a part of one, for which `all` is NULL.
  */
 extern BifangDependence bifang_expression_dependence(BifangDependences *all, const void *e);
 

@@ -25,6 +25,19 @@ StaticAssertDecl(MAX_KILOBYTES == INT_MAX && BF_SETTING_WORKERS_MAX == BF_POOL_W
 
 BfSettings bifang_settings;
 
+const char *const bifang_printing_settings[] = {"TimeZone",
+												"timezone_abbreviations",
+												"DateStyle",
+												"IntervalStyle",
+												"extra_float_digits",
+												"bytea_output",
+												"lc_time",
+												"lc_numeric",
+												"lc_monetary",
+												"array_nulls",
+												"quote_all_identifiers",
+												NULL};
+
 static const char *const log_codec_words[] = {"zstd", "lz4", "none", NULL};
 static const BfCodec log_codecs[] = {BF_CODEC_ZSTD, BF_CODEC_LZ4_FRAME, BF_CODEC_NONE};
 

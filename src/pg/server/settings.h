@@ -103,6 +103,9 @@ extern BfSettings bifang_settings;
  * with a warning, so nothing else may define one later. */
 extern void bifang_settings_define(void);
 
+/* The settings by which times and other values are computed and printed. It ends with NULL. */
+extern const char *const bifang_printing_settings[];
+
 /* BF_PRUNE_* of the settings bifang.enable_... */
 extern uint32 bifang_prune_flags(void);
 /* What bifang.log_compression says. */

@@ -104,8 +104,9 @@ bifang_binding_keep(PlannedStmt *stmt, Query *unplanned, int options)
 {
 	List **kept = unplanned != NULL ? member_of(stmt, BIFANG_PLAN_QUERY) : NULL;
 
-	if (kept != NULL && !only_looks_up(stmt) &&
-		(bifang_has_open_parameters(unplanned) || bifang_has_open_values(unplanned)))
+	if (kept != NULL && (bifang_joins_read_unknown_settings(stmt) ||
+						 (!only_looks_up(stmt) && (bifang_has_open_parameters(unplanned) ||
+												   bifang_has_open_values(unplanned)))))
 		*kept = list_make2(unplanned, makeInteger(options));
 }
 
@@ -139,7 +140,8 @@ replan(void *arg)
 
 	PushActiveSnapshot(run->snapshot);
 	has_parameters = bifang_bind_parameters(q, run->params, 0);
-	if (bifang_bind_values(q, &r->binding) || has_parameters)
+	if (bifang_bind_values(q, &r->binding) || has_parameters ||
+		(r->binding.is_cursor && bifang_joins_read_unknown_settings(run->plannedstmt)))
 		r->stmt = bifang_plan_query(q, run->sourceText, r->binding.planner_options, NULL);
 	PopActiveSnapshot();
 }

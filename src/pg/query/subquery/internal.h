@@ -4,6 +4,7 @@
  *
  *   plan.c (the hook) --> sublinks.c --> aggregates.c, exists.c, lateral.c --> split.c
  *                '---> unused.c   '--> changes.c
+ *                '---> settings.c
  *   All of them use traits.c and sources.c.
  */
 #ifndef BIFANG_PG_QUERY_SUBQUERY_INTERNAL_H
@@ -17,6 +18,7 @@
 #include "pg/expr/nodes.h"
 #include "pg/query/subquery/sources.h"
 #include "pg/query/subquery/subquery.h"
+#include "pg/server/dependence.h"
 
 /* The aliases of the subqueries that the rewrites add. */
 #define BIFANG_GROUPED_NAME "grouped"
@@ -223,6 +225,15 @@ extern void bifang_rewrite_subqueries(const BifangScope *scope, BifangRewritePas
  * restrict. It works on the CTEs of the scope's query. See ctes.c.
  */
 extern void bifang_filter_ctes(const BifangScope *scope, BifangRewritePass *pass);
+
+/* ---- settings that change between two rows (settings.c) ---- */
+
+/* Returns what the work depends on that joins would do at once, and subqueries for each row. */
+extern BifangDependence bifang_late_subquery_work(Query *q);
+/* True if a setting of that work can change unnoticed. */
+extern bool bifang_joins_outlive_settings(Query *q, BifangDependence late);
+/* Lists the settings of that work in a plan with joins, for bifang_watch_joined_settings(). */
+extern void bifang_note_joined_settings(PlannedStmt *stmt, BifangDependence late);
 
 /* ---- subqueries of UPDATE and DELETE (changes.c) ---- */
 

@@ -78,6 +78,7 @@ typedef struct Planning
 	Query *query;
 	BifangPlanner planner;
 	BifangPlanTest is_refused;
+	BifangDependence late; /* see settings.c */
 } Planning;
 
 /* The planner changes its query, so the original is planned only if no other form can follow. */
@@ -90,6 +91,8 @@ plan_form(const Planning *p, BifangRewritePass *pass)
 	visit((Node *) copy, &(Visit){pass});
 	stmt = bifang_plan_with_nulls(&p->planner, pass->changed ? copy : p->query);
 	stmt->dependsOnRole |= pass->changed; /* another role may lack the privileges of the joins */
+	if (pass->changed)
+		bifang_note_joined_settings(stmt, p->late);
 	if (!pass->has_candidates || !p->is_refused(stmt))
 		return stmt;
 	*pass = (BifangRewritePass){pass->dares, .keeps_loops = true};
@@ -134,6 +137,9 @@ bifang_plan_subqueries(Query *q, const BifangPlanner *planner, BifangPlanTest is
 	*has_joined = false;
 	if (!bifang_subquery_joins || !has_subqueries((Node *) q, NULL) ||
 		!bifang_sources_of(&(BifangScope){q}, true).ours)
+		return bifang_plan_with_nulls(planner, q);
+	p.late = bifang_late_subquery_work(q);
+	if (bifang_joins_outlive_settings(q, p.late))
 		return bifang_plan_with_nulls(planner, q);
 	joined = plan_form(&p, &all);
 	*has_joined = all.changed;

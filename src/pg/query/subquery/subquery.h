@@ -63,6 +63,8 @@ extern bool bifang_entry_has_candidates(const RangeTblEntry *rte);
 extern void bifang_drop_unused_results(Query *q);
 /* True if the privileges suffice for all columns that the plan reads. See plan.c. */
 extern bool bifang_may_select_all(const PlannedStmt *stmt);
+/* True if a cursor needs another plan, because this one's joins read settings of unknown names. */
+extern bool bifang_joins_read_unknown_settings(const PlannedStmt *stmt);
 /*
  * Returns the value of a LIMIT or OFFSET: 0 without the clause, and PG_INT32_MAX if it is unknown,
  * NULL, negative or greater than that.

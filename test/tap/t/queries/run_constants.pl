@@ -167,6 +167,27 @@ like_the_heap(qq{BEGIN; SET enable_hashagg = off; DECLARE c CURSOR FOR $_; MOVE 
 	for 'SELECT k, max(ts::text) FROM @ GROUP BY k ORDER BY k', 'SELECT 0, max(ts::text) FROM @ UNION ALL SELECT 1, max(ts::text) FROM @',
 	'SELECT k, max(concat(id, ts)) FROM @ GROUP BY k ORDER BY k', 'SELECT count(*)::text FROM @ UNION ALL (SELECT max(ts::text) FROM @ GROUP BY k ORDER BY 1 LIMIT 2)',
 	'SELECT CASE WHEN k > 0 THEN (SELECT sum(extract(hour FROM ts)) FROM @) END, count(*) FROM @ GROUP BY k ORDER BY k';
+
+# A subquery that has become a join is computed once, with the settings of that moment.
+$node->safe_psql('postgres', <<'SQL');
+CREATE FUNCTION app_n() RETURNS int STABLE LANGUAGE plpgsql AS $$ BEGIN RETURN current_setting('app.n'); END $$;
+CREATE FUNCTION looped(query text) RETURNS SETOF text LANGUAGE plpgsql AS $$
+DECLARE r record;
+BEGIN FOR r IN EXECUTE query LOOP RETURN NEXT r::text; SET app.n = 5000; END LOOP; END $$;
+SQL
+my $counts = 'SELECT id, (SELECT count(*) FROM @ b WHERE b.k = a.k AND %s) FROM @ a WHERE id <= 300';
+my ($by_name, $by_zone, $by_function) = map { sprintf($counts, $_) } q{b.id <= current_setting('app.n')::int}, q{b.ts::date = '2026-01-01'}, 'b.id <= app_n()';
+sub fetched_around { my ($query, $change) = @_; return "BEGIN; SET app.n = 1000; DECLARE c CURSOR FOR $query; MOVE 3 c; $change; FETCH 2 c"; }
+like(output_of(s/@/l/grx), qr/ERROR.*changed\ between\ two\ fetches/x, "refused: $_")
+	for fetched_around($by_name, 'SET app.n = 5000'), fetched_around($by_zone, q{SET timezone = 'America/Lima'}), "SET app.n = 1000; SELECT looped(\$\$$by_name\$\$)",
+	fetched_around(q{SELECT id, n FROM @ a, LATERAL (SELECT count(*) AS n FROM @ b WHERE b.k = a.k AND b.ts::date = '2026-01-01') s}, q{SET timezone = 'America/Lima'});
+like_the_heap($_) for fetched_around($by_function, 'SET app.n = 5000'), "SET app.n = 1000; SELECT max(length(r)), sum(hashtext(r)) FROM looped(\$\$$by_function\$\$) r",
+	fetched_around($by_zone, q{SET app.n = 5000; SET timezone = 'America/Lima'; RESET timezone}), fetched_around($by_name, q{SET application_name = 'other'}),
+	fetched_around("SELECT count, max(id) FROM ($by_zone) s, generate_series(1, 9) g GROUP BY count, g ORDER BY 1", q{SET timezone = 'America/Lima'}),
+	fetched_around(sprintf($counts, 'true') =~ s/id,/ts::text,/rx, q{SET timezone = 'America/Lima'}),
+	'SET app.n = 1; ' . $by_name =~ s/id,/set_config('app.n', (id * 50)::text, true),/rx,
+	"BEGIN; SET app.n = 1; INSERT INTO by_row $by_name; SELECT sum(before::int) FROM by_row";
+unlike(plan_of($_, 'BEGIN; SET app.n = 1000;'), qr/SubPlan|ERROR/x, "still a join: $_") for $by_function, map { "DECLARE c CURSOR FOR $_" } $by_name, $by_zone;
 unlike(output_of("BEGIN; LOAD 'auto_explain'; SET auto_explain.log_min_duration = 0; SET auto_explain.log_analyze = on; $days; CLOSE c"), qr/ERROR|closed/x, 'a cursor need not be fetched');
 is(output_of(<<'SQL'), "c\n20000", 'the role that opens a cursor needs the privileges on its functions');
 BEGIN; CREATE FUNCTION private(int) RETURNS int STABLE LANGUAGE plpgsql AS 'BEGIN RETURN 1; END'; REVOKE ALL ON FUNCTION private FROM PUBLIC;

@@ -27,6 +27,7 @@
 #include "pg/server/authors.h"
 #include "pg/server/encoding.h"
 #include "pg/server/lists.h"
+#include "pg/server/settings.h"
 #include "pg/server/storage/storage.h"
 #include "pg/server/version.h"
 #include "pg/server/walkers.h"
@@ -91,8 +92,9 @@ is_unknown(Oid function, void *arg)
 	return function >= FirstGenbkiObjectId || func_volatile(function) == PROVOLATILE_VOLATILE;
 }
 
-/* Does a stable built-in function depend on nothing but printing_settings? The list has neither
- * age() nor functions that have a timetz or read a text, because those look at the clock. */
+/* Does a stable built-in function depend on nothing but bifang_printing_settings? The list has
+ * neither age() nor functions that have a timetz or read a text, because those look at the clock.
+ */
 static bool
 function_needs_only_settings(const char *name, bool returns_boolean)
 {
@@ -277,24 +279,10 @@ bifang_group_cache_write(StringInfo key, void *e, PlanState *ps)
 	return w.is_safe;
 }
 
-/* The settings by which times and other values are computed and printed. It ends with NULL. */
-static const char *const printing_settings[] = {"TimeZone",
-												"timezone_abbreviations",
-												"DateStyle",
-												"IntervalStyle",
-												"extra_float_digits",
-												"bytea_output",
-												"lc_time",
-												"lc_numeric",
-												"lc_monetary",
-												"array_nulls",
-												"quote_all_identifiers",
-												NULL};
-
 void
 bifang_group_cache_write_settings(StringInfo key)
 {
-	for (const char *const *name = printing_settings; *name != NULL; name++)
+	for (const char *const *name = bifang_printing_settings; *name != NULL; name++)
 		appendStringInfo(key, "%s\n", GetConfigOption(*name, false, false));
 }
 

@@ -1,0 +1,201 @@
+/*
+ * pg/query/subquery/settings.c: subqueries that read a setting which can change between two rows.
+ *
+ * The server runs a subquery for each row, with the settings of that moment. A join computes it
+ * once. Without the join, a query such as `... AND ts > now() - interval '1 day'` would read its
+ * table again for each row, so a cursor keeps its joins, and fails if such a setting does change.
+ * The subqueries stay as they are only if those settings are unknown, or if the statement itself
+ * can change them. The planner does not know a cursor, so binding/ plans it again when it starts.
+ *
+ * A plan lists the settings as the columns of one more range table entry, which no node reads.
+ */
+#include "pg/query/subquery/internal.h"
+
+#include "pg/query/hooks.h"
+
+#include "lib/ilist.h"
+#include "nodes/makefuncs.h"
+#include "utils/guc.h"
+
+#include "pg/server/cursor.h"
+#include "pg/server/lists.h"
+#include "pg/server/settings.h"
+#include "pg/server/walkers.h"
+
+#define KNOWN_NAME "settings of joins"
+#define UNKNOWN_NAME "unknown settings of joins"
+
+/* An open cursor whose joins read settings. It lives in the memory of its run. */
+typedef struct Watch
+{
+	dlist_node link;
+	const EState *run;
+	const List *names;
+	List *values; /* char *, or NULL for a missing setting; NIL before the first fetch */
+	MemoryContextCallback at_end;
+} Watch;
+
+static dlist_head watches = DLIST_STATIC_INIT(watches);
+
+/* ---- planning ---- */
+
+static bool
+add_sublinks(Node *node, BifangDependence *found)
+{
+	if (node == NULL || !IsA(node, SubLink))
+		return node != NULL && expression_tree_walker(node, add_sublinks, found);
+	bifang_dependence_add(found, bifang_expression_dependence(NULL, node));
+	return false;
+}
+
+/* A grouping may read all its input before its first row. The FROM and WHERE of a query count
+ * beside its subqueries, because a join copies them to find the keys that it needs. */
+static bool
+add_late_work(Node *node, BifangDependence *found)
+{
+	Query *q = (Query *) node;
+
+	if (node == NULL || !IsA(node, Query))
+		return node != NULL && expression_tree_walker(node, add_late_work, found);
+	if (!bifang_query_streams(q))
+		return false;
+	if (q->hasSubLinks || bifang_has_lateral_subquery(q))
+	{
+		Query rows = *q;
+
+		rows.targetList = rows.returningList = NIL;
+		bifang_dependence_add(found, bifang_expression_dependence(NULL, &rows));
+		(void) add_sublinks((Node *) q->targetList, found);
+	}
+	return query_tree_walker(q, add_late_work, found, QTW_IGNORE_JOINALIASES);
+}
+
+BifangDependence
+bifang_late_subquery_work(Query *q)
+{
+	BifangDependence found = {0};
+
+	(void) add_late_work((Node *) q, &found);
+	return found;
+}
+
+/* A trigger or a user's function often sets an application's own setting, but hardly TimeZone. */
+bool
+bifang_joins_outlive_settings(Query *q, BifangDependence late)
+{
+	BifangDependence whole;
+
+	if (!late.reads_settings)
+		return false;
+	if (late.reads_unknown_settings && bifang_starts_cursor())
+		return true;
+	whole = bifang_expression_dependence(NULL, q);
+	return whole.sets_settings ||
+		   (whole.may_set_settings && (late.reads_unknown_settings || late.named_settings != NIL));
+}
+
+void
+bifang_note_joined_settings(PlannedStmt *stmt, BifangDependence late)
+{
+	List *names = list_copy(late.named_settings);
+	RangeTblEntry *rte;
+
+	if (!late.reads_settings || stmt->commandType != CMD_SELECT)
+		return;
+	for (const char *const *name = bifang_printing_settings; *name != NULL; name++)
+		names = lappend(names, makeString(pstrdup(*name)));
+	rte = makeNode(RangeTblEntry);
+	rte->rtekind = RTE_RESULT;
+	rte->eref = makeAlias(late.reads_unknown_settings ? UNKNOWN_NAME : KNOWN_NAME, names);
+	stmt->rtable = lappend(stmt->rtable, rte);
+}
+
+/* A user's alias would also stand in `alias`. */
+static const List *
+noted_settings(const PlannedStmt *stmt, const char *name)
+{
+	bifang_foreach_node (RangeTblEntry, rte, stmt->rtable)
+		if (rte->rtekind == RTE_RESULT && rte->alias == NULL &&
+			strcmp(rte->eref->aliasname, name) == 0)
+			return rte->eref->colnames;
+	return NIL;
+}
+
+bool
+bifang_joins_read_unknown_settings(const PlannedStmt *stmt)
+{
+	return noted_settings(stmt, UNKNOWN_NAME) != NIL;
+}
+
+/* ---- fetches ---- */
+
+static void
+end_watch(void *watch)
+{
+	dlist_delete(&((Watch *) watch)->link);
+}
+
+void
+bifang_watch_joined_settings(const QueryDesc *run)
+{
+	const List *names = bifang_starts_cursor() ? noted_settings(run->plannedstmt, KNOWN_NAME) : NIL;
+	Watch *w;
+
+	if (names == NIL)
+		return;
+	w = MemoryContextAlloc(run->estate->es_query_cxt, sizeof *w);
+	*w = (Watch){.run = run->estate, .names = names, .at_end = {end_watch, w}};
+	MemoryContextRegisterResetCallback(run->estate->es_query_cxt, &w->at_end);
+	dlist_push_head(&watches, &w->link);
+}
+
+static void
+remember(Watch *w)
+{
+	MemoryContext old = MemoryContextSwitchTo(w->run->es_query_cxt);
+
+	bifang_foreach (String, name, w->names)
+	{
+		const char *value = GetConfigOption(strVal(name), true, false);
+
+		w->values = lappend(w->values, value != NULL ? pstrdup(value) : NULL);
+	}
+	MemoryContextSwitchTo(old);
+}
+
+static void
+compare(const Watch *w)
+{
+	bifang_foreach (String, name, w->names)
+	{
+		const char *before = list_nth(w->values, foreach_current_index(name));
+		const char *now = GetConfigOption(strVal(name), true, false);
+
+		if (before == NULL || now == NULL ? before != now : strcmp(before, now) != 0)
+			ereport(
+				ERROR,
+				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+				 errmsg("setting \"%s\" has changed between two fetches", strVal(name)),
+				 errdetail("The cursor has computed a subquery for all rows at its first fetch."),
+				 errhint("Change the setting before the first fetch, or turn bifang.subquery_joins "
+						 "off before you open the cursor.")));
+	}
+}
+
+void
+bifang_check_joined_settings(const QueryDesc *run, ScanDirection direction)
+{
+	dlist_iter it;
+
+	dlist_foreach(it, &watches)
+	{
+		Watch *w = dlist_container(Watch, link, it.cur);
+
+		if (w->run != run->estate || !ScanDirectionIsForward(direction))
+			continue;
+		if (w->values == NIL)
+			remember(w);
+		else
+			compare(w);
+	}
+}
