@@ -167,6 +167,8 @@ like_the_heap(qq{BEGIN; SET enable_hashagg = off; DECLARE c CURSOR FOR $_; MOVE 
 	for 'SELECT k, max(ts::text) FROM @ GROUP BY k ORDER BY k', 'SELECT 0, max(ts::text) FROM @ UNION ALL SELECT 1, max(ts::text) FROM @',
 	'SELECT k, max(concat(id, ts)) FROM @ GROUP BY k ORDER BY k', 'SELECT count(*)::text FROM @ UNION ALL (SELECT max(ts::text) FROM @ GROUP BY k ORDER BY 1 LIMIT 2)',
 	'SELECT CASE WHEN k > 0 THEN (SELECT sum(extract(hour FROM ts)) FROM @) END, count(*) FROM @ GROUP BY k ORDER BY k';
+like_the_heap(qq{BEGIN; DECLARE c CURSOR FOR WITH c AS MATERIALIZED (SELECT id, a.ts$_->[0] FROM @ a JOIN @ b USING (id)) SELECT ts$_->[1] FROM c; MOVE 3 c; SET timezone = 'America/Lima'; FETCH 2 c})
+	for [ '::text', q{} ], [ q{}, '::text' ];
 
 # A subquery that has become a join is computed once, with the settings of that moment.
 $node->safe_psql('postgres', <<'SQL');

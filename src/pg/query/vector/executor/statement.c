@@ -67,6 +67,7 @@ can_share(BifangStatement *s, const CteScan *scan)
 
 	return cte->total_cost >= BIFANG_VECTOR_COST_MIN && !IsA(cte, RecursiveUnion) &&
 		   bifang_may_materialize(s, cte, NULL) && !s->whole.sets_settings &&
+		   !bifang_cte_outlives_settings(s, scan) &&
 		   !bifang_plan_has_effects(s, &scan->scan.plan) &&
 		   bifang_plan_reads_ours(cte, s->stmt->subplans) &&
 		   bifang_expression_refusal(list_make2(scan->scan.plan.qual, scan->scan.plan.targetlist),

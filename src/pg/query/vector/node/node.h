@@ -206,6 +206,8 @@ extern bool bifang_plan_has_parameters(const BifangStatement *s, const Plan *pla
  * expression, a list or NULL.
  */
 extern bool bifang_may_materialize(const BifangStatement *s, const Plan *plan, const void *exprs);
+/* True if a cursor's CTE, or this reader of it, reads a setting after the first fetch. */
+extern bool bifang_cte_outlives_settings(const BifangStatement *s, const CteScan *scan);
 /*
  * Returns the node's columns that have side effects, and so must be computed even if they are not
  * read.

@@ -5,6 +5,7 @@
 #include "pg/query/vector/node/internal.h"
 
 #include "pg/expr/nodes.h"
+#include "pg/server/cursor.h"
 #include "pg/server/lists.h"
 #include "pg/server/walkers.h"
 
@@ -115,6 +116,18 @@ reads_settings_late(BifangDependences *all, Plan *plan)
 		if (reads_settings_late(all, *child))
 			return true;
 	return false;
+}
+
+/* A shared CTE is computed whole at its first row, and its readers are never refused. */
+bool
+bifang_cte_outlives_settings(const BifangStatement *s, const CteScan *scan)
+{
+	Plan *cte = list_nth(s->stmt->subplans, scan->ctePlanId - 1);
+	const List *own = bifang_plan_expressions(&scan->scan.plan);
+
+	return bifang_starts_cursor() && reads_settings_late(s->dependences, s->stmt->planTree) &&
+		   (reads_settings_late(s->dependences, cte) ||
+			bifang_expression_dependence(s->dependences, own).reads_settings);
 }
 
 /* Programs read the settings when they are compiled, and compute their rows ahead. */
