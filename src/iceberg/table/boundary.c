@@ -184,6 +184,24 @@ check_refs(const BfIceMetadata *old, const BfIceMetadata *next, BfError *err)
 	return BF_OK;
 }
 
+/* Without the tag, an engine's expiry can delete data files that are in use (history.h). */
+static BfStatus
+check_thinned_tag(const BfIceMetadata *old, const BfIceMetadata *next, BfError *err)
+{
+	if (bf_ice_ref(old, BF_ICE_THINNED_TAG) == NULL || bf_ice_ref(next, BF_ICE_THINNED_TAG) != NULL)
+		return BF_OK;
+	for (int32_t i = 0; i < next->snapshots.n; i++)
+		if (bf_ice_summary(&next->snapshots.all[i], BF_ICE_THINNED) != NULL &&
+			bf_ice_summary(&next->snapshots.all[i], BF_ICE_COVERED) == NULL)
+		{
+			(void) bf_error(err, BF_ERR_CONFLICT, "it drops tag \"" BF_ICE_THINNED_TAG "\"");
+			err->hint = "Keep the tag. If it has passed history.expire.max-ref-age-ms, expire the "
+						"snapshots with bifang.expire().";
+			return BF_ERR_CONFLICT;
+		}
+	return BF_OK;
+}
+
 /* A cherry-pick copies files without the key that says whose rows they have. */
 static BfStatus
 check_source(const BfIceMetadata *old, const BfIceSnapshot *s, BfError *err)
@@ -221,6 +239,7 @@ bf_ice_check_successor(BfArena *a, const BfIceMetadata *old, const BfIceMetadata
 
 	BF_TRY(check_properties(old, next, err));
 	BF_TRY(check_refs(old, next, err));
+	BF_TRY(check_thinned_tag(old, next, err));
 	BF_TRY(all_texts(a, old, &before, err));
 	BF_TRY(all_texts(a, next, &after, err));
 	for (int32_t i = 0; i < next->snapshots.n; i++)

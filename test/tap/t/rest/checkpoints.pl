@@ -70,6 +70,9 @@ for (1 .. 13)
 }
 is(join(q{, }, keys %answers), $all, 'many flushes hide no checkpoint');
 ok(!grep({ $_->{'snapshot-id'} == 2 } chain(metadata())), 'although the chain no longer reaches the commits');
+my $untag = encode_json({ requirements => [], updates => [ { action => 'remove-snapshot-ref', 'ref-name' => 'bifang-thinned' } ] });
+like((outcome($node, qq{SELECT status FROM bifang.rest_request('lake', 'updateTable', '{"namespace": ["public"], "table": "s"}', convert_to('$untag', 'UTF8'))}))[2],
+	qr/refused.*drops\ tag/x, "an engine cannot drop the tag that makes its expiry safe beside such gaps");
 
 sql(q{SELECT bifang.expire('s', '0')});
 is(found() . has_original(), "${all}0", 'nor does their expiry');
