@@ -181,6 +181,13 @@ COMMENT ON PROCEDURE bifang.erase(regclass) IS
 	'Removes every older copy of a table''s deleted rows from files, tables and caches, with all of its history. It waits for running transactions, and fails unless all is gone. Also accepts a partitioned table.';
 REVOKE ALL ON PROCEDURE bifang.erase(regclass) FROM PUBLIC;
 
+-- Ranges of ctid ----------------------------------------------------------------------------------
+
+CREATE FUNCTION bifang.starts_at_first_row(relation regclass, bound tid, is_inclusive boolean) RETURNS boolean
+	LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE AS 'MODULE_PATHNAME', 'bifang_starts_at_first_row';
+COMMENT ON FUNCTION bifang.starts_at_first_row(regclass, tid, boolean) IS 'Stands for the lower bound of a range of ctid in query plans, and refuses one that resumes a copy.';
+GRANT EXECUTE ON FUNCTION bifang.starts_at_first_row(regclass, tid, boolean) TO PUBLIC;
+
 -- Mirrors -----------------------------------------------------------------------------------------
 
 DROP FUNCTION bifang.upgrade_mirror_schema(name);

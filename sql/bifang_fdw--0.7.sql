@@ -978,6 +978,11 @@ CREATE FUNCTION bifang.relation_size(original regprocedure, relation regclass, f
 COMMENT ON FUNCTION bifang.relation_size(regprocedure, regclass, text) IS 'Stands for pg_relation_size, pg_table_size and pg_total_relation_size in query plans.';
 GRANT EXECUTE ON FUNCTION bifang.relation_size(regprocedure, regclass, text) TO PUBLIC;
 
+CREATE FUNCTION bifang.starts_at_first_row(relation regclass, bound tid, is_inclusive boolean) RETURNS boolean
+	LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE AS 'MODULE_PATHNAME', 'bifang_starts_at_first_row';
+COMMENT ON FUNCTION bifang.starts_at_first_row(regclass, tid, boolean) IS 'Stands for the lower bound of a range of ctid in query plans, and refuses one that resumes a copy.';
+GRANT EXECUTE ON FUNCTION bifang.starts_at_first_row(regclass, tid, boolean) TO PUBLIC;
+
 CREATE UNLOGGED TABLE bifang.engine_load (
 	client text,
 	table_id bigint,

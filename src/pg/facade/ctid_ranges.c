@@ -80,6 +80,12 @@ lower_bound(const Resolving *r, Node *bound, bool is_inclusive)
 	Const *table = makeConst(REGCLASSOID, -1, InvalidOid, sizeof(Oid), ObjectIdGetDatum(r->relid),
 							 false, true);
 
+	/* So a constant bound works before the extension is updated too. */
+	if (IsA(bound, Const) && !((Const *) bound)->constisnull)
+		return makeBoolConst(DatumGetBool(DirectFunctionCall3(
+								 bifang_starts_at_first_row, table->constvalue,
+								 ((Const *) bound)->constvalue, BoolGetDatum(is_inclusive))),
+							 false);
 	if (!OidIsValid(function))
 		ereport(ERROR,
 				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),

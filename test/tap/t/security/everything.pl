@@ -147,6 +147,7 @@ my %functions = (
 	'offload_file(text)' => [ "offload_file('$offloaded')", %superuser ],
 	'fdw_validator(text[],oid)' => [ q{fdw_validator('{location=/etc}', 'pg_foreign_table'::regclass)}, %superuser ],
 	'set_sequence(regprocedure,regclass,bigint,boolean)' => [ q{set_sequence('setval(regclass,bigint)', 'bifang.job_id_seq', 1000, true)}, %superuser ],
+	'starts_at_first_row(regclass,tid,boolean)' => [ q{starts_at_first_row('v.t', '(0,0)', true)}, %open ],
 	'relation_size(regprocedure,regclass,text)' => [ q{relation_size('pg_table_size(regclass)', 'v.t', 'main')}, %open ],
 	'options()' => [ 'options()', %open ],
 	'progress_rows()' => [ 'progress_rows()', all => 'none' ],
