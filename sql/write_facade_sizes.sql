@@ -60,7 +60,7 @@ MERGE INTO heap USING (SELECT) s ON true WHEN MATCHED THEN UPDATE SET size = siz
 SELECT size, pg_relation_size('heap'), pg_total_relation_size('heap'), pg_relation_size('lake', 'fsm'), pg_table_size(0) FROM heap;
 SELECT left(failure($$SELECT pg_relation_size('lake', 'spoon')$$), 23);
 
--- The arguments of EXECUTE get no plan either. Any other call without a plan is refused.
+-- The arguments of EXECUTE get no plan either.
 PREPARE echo (bigint) AS SELECT $1 = :size;
 EXECUTE echo(pg_table_size('lake'));
 EXECUTE echo(coalesce(pg_table_size(0), pg_catalog.pg_relation_size('lake')) + pg_relation_size('heap') - 8192);
@@ -70,14 +70,6 @@ PREPARE shown (bigint) AS SELECT FROM heap WHERE $1 > 0;
 EXPLAIN (COSTS off) EXECUTE shown(pg_table_size('lake'));
 CREATE TABLE noted (id int, size bigint DEFAULT pg_table_size('lake'));
 INSERT INTO noted VALUES (1) RETURNING size = :size;
-CREATE DOMAIN small AS regclass CHECK (pg_table_size(VALUE) = 0);
-SELECT left(failure(q), 70) FROM unnest(ARRAY[
-	$$COPY noted (id) FROM PROGRAM 'echo 2'$$,
-	$$ALTER TABLE noted ADD more bigint DEFAULT pg_relation_size('lake')$$,
-	$$ALTER TABLE noted ALTER id TYPE bigint USING pg_total_relation_size('lake')$$,
-	$$ALTER TABLE noted ADD CHECK (pg_table_size('lake') = 0)$$,
-	$$SELECT 'lake'::small$$,
-	$$EXECUTE echo(inlined('lake'))$$]) q;
 ALTER TABLE noted ADD more bigint DEFAULT simple('lake');
 SELECT bool_and(more = :size) FROM noted;
 

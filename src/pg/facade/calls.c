@@ -159,12 +159,3 @@ bifang_replace_arguments(PlannedStmt *stmt, const char *text)
 		compute_size(call, text);
 	return stmt;
 }
-
-void
-bifang_check_unreplaced(Oid function)
-{
-	if (bifang_is_setval(function))
-		bifang_check_setval();
-	else if (bifang_is_size_function(function))
-		bifang_check_size_call(function);
-}

@@ -5,10 +5,8 @@
  * answers for our tables and asks the original about any other relation.
  *
  * No hook sees the arguments of setval(), which pg_write_all_data may call for the extension's
- * sequences too. For such a role it becomes bifang.set_sequence().
- *
- * The server evaluates some expressions without a plan, such as a CHECK constraint or a default in
- * COPY. A hook then learns which function is called, but not its arguments, so the call is refused.
+ * sequences too. For such a role it becomes bifang.set_sequence(), and a call that has no plan, as
+ * in a CHECK constraint, is refused.
  */
 #ifndef BIFANG_PG_FACADE_CALLS_H
 #define BIFANG_PG_FACADE_CALLS_H
@@ -24,7 +22,8 @@ extern void bifang_replace_calls(PlannedStmt *stmt);
  * statement or a copy.
  */
 extern PlannedStmt *bifang_replace_arguments(PlannedStmt *stmt, const char *text);
-/* Raises an error if the function that is about to run should have been replaced. */
+/* Raises 42501 if the function that is about to run is a setval() that should have been replaced.
+ */
 extern void bifang_check_unreplaced(Oid function);
 
 #endif

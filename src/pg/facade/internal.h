@@ -27,14 +27,11 @@ bifang_function_constant(Oid function)
 	return makeConst(REGPROCEDUREOID, -1, InvalidOid, sizeof(Oid), ObjectIdGetDatum(function),
 					 false, true);
 }
-/* These test for a kind of function, replace a call of it, and refuse one that remains (calls.h).
- */
+/* Each pair tests for a kind of function, and replaces a call of it where it can (calls.h). */
 extern bool bifang_is_size_function(Oid function);
 extern void bifang_replace_size_call(FuncExpr *call);
-extern void bifang_check_size_call(Oid function);
 extern bool bifang_is_setval(Oid function);
 extern void bifang_replace_setval(FuncExpr *call);
-extern void bifang_check_setval(void);
 /* Returns the size of one of our tables. It needs no privilege, and a damaged table is no error. */
 extern int64 bifang_facade_bytes(Relation table);
 

@@ -58,9 +58,9 @@ bifang_replace_setval(FuncExpr *call)
 }
 
 void
-bifang_check_setval(void)
+bifang_check_unreplaced(Oid function)
 {
-	if (OidIsValid(replacement()))
+	if (bifang_is_setval(function) && OidIsValid(replacement()))
 		ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
 						errmsg("permission denied to call setval() outside of a query"),
 						errdetail("With the privileges of pg_write_all_data, it could set the "

@@ -12,7 +12,6 @@
 #include "utils/lsyscache.h"
 
 #include "pg/catalog/option/options.h"
-#include "pg/server/lists.h"
 #include "pg/server/version.h"
 
 PG_FUNCTION_INFO_V1(bifang_relation_size);
@@ -68,22 +67,4 @@ bifang_replace_size_call(FuncExpr *call)
 	call->args = list_make3(bifang_function_constant(call->funcid), linitial(call->args),
 							list_length(call->args) > 1 ? lsecond(call->args) : main_fork);
 	call->funcid = replacement;
-}
-
-void
-bifang_check_size_call(Oid function)
-{
-	if (!OidIsValid(bifang_facade_function("relation_size")))
-		return;
-	bifang_foreach_oid (server, bifang_servers())
-		if (bifang_foreign_tables(server) != NIL)
-			ereport(
-				ERROR,
-				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-				 errmsg(
-					 "cannot call %s() outside of a query in a database with tables of bifang_fdw",
-					 get_func_name(function)),
-				 errdetail("In a constraint, a trigger's condition, COPY or ALTER TABLE, it would "
-						   "give 0 for those tables."),
-				 errhint("Call it in a SELECT, or through a PL/pgSQL function.")));
 }
