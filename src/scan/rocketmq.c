@@ -145,16 +145,13 @@ BfStatus
 bf_scan_rocket_wants(const BfScanList *l, const BfScanUnit *u, BfRocketWants *out, BfError *err)
 {
 	BfRangeSet records;
-	int64_t low, high;
 
 	BF_ASSERT(u->source->offset_end >= 0);
 	*out = (BfRocketWants){.records = {0, -1}};
 	BF_TRY(wanted_records(l, u, &records, err));
-	if (records.n == 0 || !bf_scan_unit_hull(l, u, BF_ROCKET_STORE_TIME, &low, &high))
+	if (records.n == 0)
 		return BF_OK;
 	out->records = (BfRange){records.ranges[0].first, records.ranges[records.n - 1].last};
-	out->first_ms = low == INT64_MIN ? low : low / 1000 - 1;
-	out->last_ms = high == INT64_MAX ? high : high / 1000 + 1;
 	BF_TRY(bf_scan_unit_ranges(l, u, BF_ROCKET_QUEUE_ID, &out->queues, err));
 	BF_TRY(bf_scan_unit_ranges(l, u, BF_ROCKET_QUEUE_OFFSET, &out->offsets, err));
 	BF_TRY(wanted_texts(l, leaf_keys, &out->keys, err));
@@ -169,7 +166,6 @@ bf_scan_rocket_searches(const char *name)
 		case BF_ROCKET_QUEUE_ID:
 		case BF_ROCKET_QUEUE_OFFSET:
 		case BF_ROCKET_POSITION:
-		case BF_ROCKET_STORE_TIME:
 		case BF_ROCKET_UNIQ_KEY:
 		case BF_ROCKET_KEY:
 		case BF_ROCKET_KEYS: return true;

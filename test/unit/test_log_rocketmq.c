@@ -189,7 +189,6 @@ TEST(rocketmq_indexes_and_pieces)
 		EXPECT(messages_passed(KEY) <= 8 && model.counters.index.slots > 0);
 	}
 	REQUIRE_OK(load("plain"));
-	EXPECT(messages_passed(TIMES) <= 66);
 	EXPECT(messages_passed(TAGS) <= 45);
 	EXPECT(messages_passed(RARE) <= 60);
 }
@@ -477,6 +476,23 @@ TEST(rocketmq_clock_set_back)
 	queries[TIMES].times = (BfRange){10000, 20000};
 	REQUIRE_OK(expect_anew());
 	EXPECT_EQ(first_wrong(), -1);
+}
+
+/* No other message shows that the clock was wrong for this one. */
+TEST(rocketmq_clock_set_back_once)
+{
+	REQUIRE_OK(load("plain"));
+	queries[TIMES].times = (BfRange){10000, 20000};
+	for (int i = everything.n / 2; i < everything.n / 2 + 8; i++)
+	{
+		const BfRocketMessage m = message(i);
+		uint8_t *time = bytes_at(m.position + (m.store_host.ptr - m.bytes.ptr) - 8);
+
+		bf_store64be(time, 15000);
+		REQUIRE_OK(expect_anew());
+		EXPECT_EQ(first_wrong(), -1);
+		bf_store64be(time, (uint64_t) m.store_ms);
+	}
 }
 
 TEST(rocketmq_topic_made_again)

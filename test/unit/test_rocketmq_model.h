@@ -232,8 +232,6 @@ model_run(BfArena *a, const ModelQuery *q, bool indexes, int pieces, ModelRows *
 	BfView key = model_text(q->key), tags = model_text(q->tags);
 	BfRocketWants wants = {.queues = {1, &own.queues},
 						   .offsets = {1, &own.offsets},
-						   .first_ms = q->times.first,
-						   .last_ms = q->times.last,
 						   .keys = {1, q->key != NULL ? &key : NULL},
 						   .tags = {1, q->tags != NULL ? &tags : NULL}};
 	BfRange piece;

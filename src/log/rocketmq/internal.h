@@ -132,9 +132,6 @@ extern BfStatus bfi_rocket_queue_message(BfRocketStore *s, const BfiRocketQueue 
 /* The position of a record at or before that one, which lies in the log. */
 extern BfStatus
 bfi_rocket_landmark(BfRocketStore *s, int64_t position, int64_t *out, BfError *err) BF_MUST_CHECK;
-/* Cuts off the span what was stored before or after. */
-extern BfStatus bfi_rocket_by_time(BfRocketStore *s, int64_t first_ms, int64_t last_ms,
-								   BfRange *span, BfError *err) BF_MUST_CHECK;
 
 /* ---- by_queue.c, by_key.c: spans that have the wanted messages of `span`, and may reach out ----
  */

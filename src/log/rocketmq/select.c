@@ -1,5 +1,5 @@
 /*
- * log/rocketmq/select.c: which spans are read: what neither time, nor keys, nor queues rule out.
+ * log/rocketmq/select.c: which spans are read: what neither keys nor queues rule out.
  */
 #include "log/rocketmq/internal.h"
 
@@ -26,10 +26,6 @@ bf_rocket_select(BfArena *a, BfRocketStore *s, const BfRocketWants *wants, BfSta
 		return BF_OK;
 	BF_ASSERT(span.first >= 0 && span.last <= BF_ENTRY_MAX);
 	BF_TRY(bfi_rocket_landmark(s, span.first, &span.first, err));
-	if (wants->first_ms != INT64_MIN || wants->last_ms != INT64_MAX)
-		BF_TRY(bfi_rocket_by_time(s, wants->first_ms, wants->last_ms, &span, err));
-	if (span.first > span.last)
-		return BF_OK;
 	BF_TRY(bf_rangeset_make(a, &span, 1, out, err));
 	BF_TRY(bfi_rocket_queues(s, err));
 	/* What retention has taken is an error, and no index may hide it. */

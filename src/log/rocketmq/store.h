@@ -34,8 +34,6 @@ typedef struct BfRocketWants
 	BfRange records; /* where theirs begin; inside of the log */
 	BfRangeSet queues;
 	BfRangeSet offsets; /* in their queues */
-	int64_t first_ms;	/* when they were stored; INT64_MIN = no bound */
-	int64_t last_ms;	/* INT64_MAX = no bound */
 	BfRocketTexts keys; /* one of these is among their KEYS, or is their UNIQ_KEY */
 	BfRocketTexts tags; /* one of these is their TAGS */
 } BfRocketWants;
