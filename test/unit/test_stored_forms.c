@@ -90,11 +90,12 @@ TEST(stored_ingest_offsets)
 
 	REQUIRE_OK(
 		bf_ingest_offsets_parse(test_arena(),
-								"some truncated@1:2:-3:4 keys@0:1 keys@1:2 keys@2:0:4000000000 "
-								"keys@3:1 keys@9:5 schemas@7:-1 10/w/x 0/",
+								"some truncated@1:2:-3:4 snapshot@3:2:0 keys@0:1 keys@1:2 "
+								"keys@2:0:4000000000 keys@3:1 keys@9:5 schemas@7:-1 10/w/x 0/",
 								&o, &test_err));
 	EXPECT(!o.all && o.n == 2 && o.offsets[0] == 10 && strcmp(o.witnesses[0], "w/x") == 0);
 	EXPECT(o.past.truncate.order.lsn == -3 && o.past.schema_ids[1] == -1);
+	EXPECT(bf_ingest_snapshot_is_open(&o.past.snapshot) && o.past.snapshot.end_ns == 2);
 	EXPECT(o.past.n_trust == 10 && o.past.trust[2].keys[0] == 4000000000 &&
 		   o.past.trust[9].excess == 5);
 	for (size_t i = 0; i < sizeof damaged / sizeof *damaged; i++)

@@ -350,6 +350,20 @@ bifang_feed_check_mark(const BifangOptions *feed, const BifangFeedMark *mark)
 						 "or skip their records with bifang.seek_feed().")));
 }
 
+void
+bifang_feed_check_snapshot(const BifangOptions *feed, const BifangFeedPast *past)
+{
+	if (feed->snapshots == BF_SNAPSHOTS_REPLACE && bf_ingest_snapshot_is_open(&past->snapshot))
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
+			 errmsg("cannot read \"%s\": a snapshot of its source is not complete",
+					get_rel_name(bifang_feed_target_oid(feed))),
+			 errdetail("The snapshot's last row has not come from topic \"%s\" yet.", feed->topic),
+			 errhint("Try again later. If the snapshot was given up, take another one, or call "
+					 "bifang.ingest() and bifang.acknowledge() to accept the rows.")));
+}
+
 /* ---- expired rows ---- */
 
 static Datum

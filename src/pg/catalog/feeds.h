@@ -122,6 +122,8 @@ extern char *bifang_expiry_condition(Oid relid, const BifangFeedPast *past);
 #define BIFANG_SKIPPED_ALERT 10
 /* Raises if the feed would store rows twice from this mark on. */
 extern void bifang_feed_check_mark(const BifangOptions *feed, const BifangFeedMark *mark);
+/* Raises if the feed has replaced its table's rows with only a part of a snapshot. */
+extern void bifang_feed_check_snapshot(const BifangOptions *feed, const BifangFeedPast *past);
 
 extern char *bifang_feed_property(const char *topic);
 /* Returns the mark of a state, or else that of the table's property; `t` may be NULL. */

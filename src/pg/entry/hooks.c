@@ -288,7 +288,10 @@ start_executor(QueryDesc *query, int eflags)
 	bifang_check_unchecked(query);
 	/* The leader has checked the part of its plan that it gives to a parallel worker. */
 	if ((eflags & EXEC_FLAG_EXPLAIN_ONLY) == 0 && query->dest->mydest != DestTupleQueue)
+	{
 		bifang_mirrors_check_statement(planned, query->snapshot);
+		bifang_feeds_check_statement(planned, query->snapshot);
+	}
 }
 
 static void

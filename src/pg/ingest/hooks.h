@@ -18,6 +18,9 @@ extern bool bifang_warnings_note(ErrorData *e);
 /* Keeps the routine messages of logical decoding out of the server's log. */
 extern void bifang_decoder_quieten(ErrorData *e);
 
+/* Raises if the statement reads ONLY a fed table that has half a snapshot of its source. */
+extern void bifang_feeds_check_statement(const PlannedStmt *stmt, Snapshot snap);
+
 /* Is this backend applying the changes of a mirror, or copying one? */
 extern bool bifang_mirrors_are_running(void);
 /*

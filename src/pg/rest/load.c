@@ -6,6 +6,7 @@
 #include "access/xlog.h"
 
 #include "iceberg/serve/load_result.h"
+#include "pg/ingest/feed/feed.h"
 #include "pg/ingest/mirrors.h"
 #include "pg/rest/history.h"
 #include "pg/rest/statements.h"
@@ -141,6 +142,7 @@ load_newest(BifangRest *r, BifangName name)
 	else
 	{
 		bifang_mirror_check_load(tested->writer);
+		bifang_feeds_check_load(tested->writer);
 		bifang_rest_put_table(r, tested);
 		bifang_rest_record_load(r, tested);
 	}

@@ -3,6 +3,10 @@
  */
 #include "read/value/event_pass.h"
 
+#include "base/minmax.h"
+
+#define NS_PER_MS 1000000
+
 bool
 bf_event_has_key(BfEventKind kind)
 {
@@ -60,4 +64,67 @@ bf_event_follows_old_key(const BfEventPass *p, int32_t partition, const BfEvent 
 {
 	return p->last.kind == BF_EVENT_OLD_KEY && p->last_partition == partition &&
 		   p->last.entry == change->entry;
+}
+
+/* ---- snapshots ---- */
+
+static int64_t
+time_ns(const BfEventOrder *order)
+{
+	if (order->event_ns >= 0)
+		return order->event_ns;
+	return BF_MIN(BF_MAX(order->timestamp_ms, 0), INT64_MAX / NS_PER_MS) * NS_PER_MS;
+}
+
+/* A tombstone has no time of the connector's, and only repeats a delete. */
+void
+bf_snapshot_note(BfSnapshotPass *p, int32_t partition, bool are_in_order, const BfEvent *change)
+{
+	BfIngestSnapshot *s = &p->now;
+	const int64_t newest = BF_MAX(s->row_ns, BF_MAX(s->end_ns, s->change_ns));
+	int64_t ns = time_ns(&change->order);
+
+	if (change->key_bytes > 0 && change->kind != BF_EVENT_TRUNCATE)
+		return;
+	if (are_in_order && ns <= newest && newest < INT64_MAX)
+		ns = newest + 1;
+	if (change->snapshot == BF_SNAPSHOT_NONE)
+	{
+		s->change_ns = BF_MAX(s->change_ns, ns);
+		p->first_change_ns = p->first_change_ns > 0 ? BF_MIN(p->first_change_ns, ns) : ns;
+	}
+	else if (change->snapshot != BF_SNAPSHOT_LAST)
+		s->row_ns = BF_MAX(s->row_ns, ns);
+	else if (ns <= s->end_ns)
+		p->previous_end_ns = BF_MAX(p->previous_end_ns, ns);
+	else
+	{
+		p->previous_end_ns = s->end_ns;
+		s->end_ns = ns;
+		p->end_partition = partition;
+		p->end = *change;
+	}
+}
+
+static bool
+lies_before_end(const BfIngestSnapshot *s, int64_t change_ns)
+{
+	return change_ns > s->row_ns && change_ns < s->end_ns;
+}
+
+/* Another event must lie between the row and all earlier rows of snapshots. */
+bool
+bf_snapshot_has_one_row(const BfSnapshotPass *p)
+{
+	return p->now.end_ns > p->before.end_ns &&
+		   ((p->previous_end_ns > 0 && p->previous_end_ns >= p->now.row_ns) ||
+			lies_before_end(&p->now, p->before.change_ns) ||
+			lies_before_end(&p->now, p->first_change_ns));
+}
+
+bool
+bf_snapshot_had_one_row(const BfIngestPast *past)
+{
+	return past->truncate.happened && past->snapshot.end_ns > 0 &&
+		   time_ns(&past->truncate.order) == past->snapshot.end_ns;
 }

@@ -38,4 +38,26 @@ extern bool bf_event_is_truncated(const BfEventPass *p, const BfIngestTruncate *
 extern bool
 bf_event_follows_old_key(const BfEventPass *p, int32_t partition, const BfEvent *change);
 
+/*
+ * Follows the snapshots of a topic through one pass. Partitions are read one after the other, so
+ * only the events' times tell where a snapshot ends.
+ */
+typedef struct BfSnapshotPass
+{
+	BfIngestSnapshot before;
+	BfIngestSnapshot now;
+	int64_t previous_end_ns; /* of the snapshot before the one that ends at now.end_ns */
+	int64_t first_change_ns; /* the earliest in this pass; 0: there was none */
+	int32_t end_partition;
+	BfEvent end; /* the event of now.end_ns, if this pass has read it */
+} BfSnapshotPass;
+
+/* If the topic has one partition, the events `are_in_order` whatever their times say. */
+extern void
+bf_snapshot_note(BfSnapshotPass *p, int32_t partition, bool are_in_order, const BfEvent *change);
+/* Is p->end a snapshot of one row that follows other events? Such a row has no mark "first". */
+extern bool bf_snapshot_has_one_row(const BfSnapshotPass *p);
+/* Was the last truncate that of such a snapshot? Its first row may then still arrive. */
+extern bool bf_snapshot_had_one_row(const BfIngestPast *past);
+
 #endif

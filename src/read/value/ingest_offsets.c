@@ -7,6 +7,7 @@
 #include "base/text.h"
 
 #define TRUNCATED "truncated@"
+#define SNAPSHOT "snapshot@"
 #define KEYS "keys@"
 #define LAST "last@"
 #define EXPIRED "expired@"
@@ -33,11 +34,15 @@ static BfStatus
 append_past(BfBuffer *text, const BfIngestPast *past, BfError *err)
 {
 	const BfIngestTruncate *t = &past->truncate;
+	const BfIngestSnapshot *s = &past->snapshot;
 
 	if (t->happened)
 		BF_TRY(bf_buffer_printf(text, err, " " TRUNCATED "%d:%lld:%lld:%lld", t->partition,
 								(long long) t->order.timestamp_ms, (long long) t->order.lsn,
 								(long long) t->order.event_ns));
+	if (s->row_ns > 0 || s->end_ns > 0 || s->change_ns > 0)
+		BF_TRY(bf_buffer_printf(text, err, " " SNAPSHOT "%lld:%lld:%lld", (long long) s->row_ns,
+								(long long) s->end_ns, (long long) s->change_ns));
 	for (int32_t p = 0; p < past->n_trust; p++)
 	{
 		const BfEventTrust *trust = &past->trust[p];
@@ -147,6 +152,12 @@ read_word(BfArena *a, char *word, BfIngestOffsets *out, BfError *err)
 		t->order.timestamp_ms = next_number(&numbers);
 		t->order.lsn = next_number(&numbers);
 		t->order.event_ns = next_number(&numbers);
+	}
+	else if (strncmp(word, SNAPSHOT, strlen(SNAPSHOT)) == 0)
+	{
+		past->snapshot.row_ns = next_number(&numbers);
+		past->snapshot.end_ns = next_number(&numbers);
+		past->snapshot.change_ns = next_number(&numbers);
 	}
 	else if (strncmp(word, KEYS, strlen(KEYS)) == 0)
 		return read_trust(a, numbers, past, err);

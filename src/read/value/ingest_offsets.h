@@ -8,6 +8,7 @@
  * (event.h has the reasons):
  *
  *   truncated@<partition>:<timestamp>:<lsn>:<event time>   the last truncate among partitions
+ *   snapshot@<row>:<end>:<change>                          the times of BfIngestSnapshot
  *   keys@<partition>:<excess>:<hash>:<hash>...             for each partition with doubted keys
  *   last@<letters>                                         each partition's BfEventLast, or -
  *   expired@<time>:<rule>                                  what the table's retention has deleted
@@ -28,10 +29,26 @@ typedef struct BfIngestTruncate
 	BfEventOrder order;
 } BfIngestTruncate;
 
+/* The times of the latest change events of three kinds, in nanoseconds; 0: there was none. */
+typedef struct BfIngestSnapshot
+{
+	int64_t row_ns;	   /* a row of a snapshot that is not its last */
+	int64_t end_ns;	   /* a snapshot's last row */
+	int64_t change_ns; /* any other event */
+} BfIngestSnapshot;
+
+/* Is the topic's newest event a row of a snapshot that goes on? */
+static inline bool
+bf_ingest_snapshot_is_open(const BfIngestSnapshot *s)
+{
+	return s->row_ns > s->end_ns && s->row_ns > s->change_ns;
+}
+
 /* What the ingested records mean for those that follow. */
 typedef struct BfIngestPast
 {
 	BfIngestTruncate truncate;
+	BfIngestSnapshot snapshot;
 	int32_t n_trust; /* partitions beyond are without doubt */
 	BfEventTrust *trust;
 	bool has_schema_ids;

@@ -6,6 +6,7 @@
 
 #include "fmgr.h"
 
+#include "pg/ingest/feed/feed.h"
 #include "pg/ingest/mirrors.h"
 #include "pg/scan/source/readers.h"
 
@@ -15,7 +16,10 @@ PG_FUNCTION_INFO_V1(bifang_read_point);
 Datum
 bifang_consume(PG_FUNCTION_ARGS)
 {
-	bifang_mirror_check_load(bifang_consume_changes(fcinfo));
+	const Oid relid = bifang_consume_changes(fcinfo);
+
+	bifang_mirror_check_load(relid);
+	bifang_feeds_check_load(relid);
 	return (Datum) 0;
 }
 
@@ -25,5 +29,6 @@ bifang_read_point(PG_FUNCTION_ARGS)
 	const Datum row = bifang_read_point_row(fcinfo);
 
 	bifang_mirror_check_load(PG_GETARG_OID(0));
+	bifang_feeds_check_load(PG_GETARG_OID(0));
 	return row;
 }

@@ -27,6 +27,7 @@ typedef struct Pass
 	bool met_truncate; /* a truncate in a topic with several partitions needs another pass */
 	TupleTableSlot *old_key;
 	BfEventPass seen;
+	BfSnapshotPass snapshots;
 	bool has_key; /* the table has */
 	BifangExpiry expiry;
 	bool reaches_back;			   /* it reads from the time of that truncate */
@@ -220,16 +221,47 @@ take_truncate(Pass *p, int32 partition, BfEventOrder order, int64 last_offset)
 
 /* A transaction that was open during a snapshot has changes before the snapshot's LSN. */
 static void
+begin_snapshot(Pass *p, int32 partition, const BfEvent *first)
+{
+	take_truncate(p, partition,
+				  (BfEventOrder){first->order.timestamp_ms, -1, first->order.event_ns},
+				  first->entry - 1);
+}
+
+static void
 take_snapshot(Pass *p, const Change *c, BfEventVerdict verdict)
 {
-	const BfEventOrder order = {c->event.order.timestamp_ms, -1, c->event.order.event_ns};
 	const bool is_new = verdict == BF_VERDICT_NEW_SNAPSHOT;
 
 	if (p->e->feed->snapshots == BF_SNAPSHOTS_ERROR && is_new)
 		refuse_snapshot(p->e, c);
 	if (p->e->feed->snapshots == BF_SNAPSHOTS_REPLACE &&
 		(c->event.snapshot == BF_SNAPSHOT_FIRST || (is_new && has_one_partition(p))))
-		take_truncate(p, c->partition, order, c->event.entry - 1);
+		begin_snapshot(p, c->partition, &c->event);
+}
+
+/* Among several partitions, only the whole pass shows that a snapshot's last row is its first. */
+static void
+end_snapshots(Pass *p)
+{
+	const BfSnapshotPass *s = &p->snapshots;
+
+	p->e->past.snapshot = s->now;
+	if (p->e->feed->snapshots == BF_SNAPSHOTS_REPLACE && !has_one_partition(p) &&
+		bf_snapshot_has_one_row(s) &&
+		!bf_event_is_truncated(&p->seen, &p->e->past.truncate, s->end_partition, &s->end))
+		begin_snapshot(p, s->end_partition, &s->end);
+}
+
+/* A first row that its last row has overtaken moves the snapshot's truncate back. */
+static bool
+is_truncated(const Pass *p, const Change *c)
+{
+	const BifangFeedPast *past = &p->e->past;
+
+	if (c->event.snapshot == BF_SNAPSHOT_FIRST && !p->e->rereading && bf_snapshot_had_one_row(past))
+		return false;
+	return bf_event_is_truncated(&p->seen, &past->truncate, c->partition, &c->event);
 }
 
 static bool
@@ -308,7 +340,9 @@ take_change(Pass *p)
 	if (verdict == BF_VERDICT_BAD_TOMBSTONE && !e->rereading)
 		refuse_tombstone(e, &c);
 	e->n_changes += !e->rereading && counts && kind != BF_EVENT_OLD_KEY;
-	counts = counts && !bf_event_is_truncated(&p->seen, &e->past.truncate, c.partition, &c.event);
+	if (counts && !e->rereading && e->feed->envelope != BF_ENVELOPE_NONE)
+		bf_snapshot_note(&p->snapshots, c.partition, has_one_partition(p), &c.event);
+	counts = counts && !is_truncated(p, &c);
 	if (counts && kind == BF_EVENT_TRUNCATE && !p->reaches_back)
 		take_truncate(p, c.partition, c.event.order, c.event.entry);
 	if (counts && c.event.snapshot != BF_SNAPSHOT_NONE && !p->reaches_back)
@@ -358,7 +392,10 @@ read_pass(Pass *p)
 	(void) visit_changes(p, take_change);
 	bifang_scan_stop(scan);
 	if (!e->rereading)
+	{
+		end_snapshots(p);
 		w->at_end(w);
+	}
 	bifang_scan_free(scan);
 }
 
@@ -376,6 +413,7 @@ read_again(Pass *p, const BifangFeedPast *marked)
 
 	p->e->past = bifang_feed_past_copy(marked);
 	p->e->past.truncate = truncate;
+	p->e->past.snapshot = p->snapshots.now;
 	p->e->rereading = true;
 	read_pass(p);
 	p->e->rereading = false;
@@ -388,6 +426,7 @@ bifang_events_read(BifangEvents *e)
 			  .row = new_slot(e),
 			  .old_key = new_slot(e),
 			  .seen = {.truncate_offset = -1, .last_partition = -1},
+			  .snapshots = {e->past.snapshot, e->past.snapshot},
 			  .has_key = bifang_key_attnums(e->table) != NIL,
 			  .expiry = bifang_feed_expiry(RelationGetRelid(e->table), &e->past)};
 	const BifangFeedPast marked = e->past;

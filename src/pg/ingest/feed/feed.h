@@ -53,7 +53,13 @@ extern bool bifang_feeds_check_job(Oid relid, int64 table_id);
 /* Takes the table's present rows for right, under bifang_lock_feeds. Returns the number of
  * differences that this ends. */
 extern int bifang_feeds_acknowledge(int64 table_id);
-/* Likewise takes the feeds' marks for right, although they are outdated or follow bad records. */
+/* Likewise takes the feeds' marks for right, although they are outdated, follow bad records or lie
+ * within a snapshot. */
 extern int bifang_feeds_accept_marks(int64 table_id);
+
+/* reads.c */
+
+/* Raises if the ingested rows of the foreign table are half a snapshot of its source. */
+extern void bifang_feeds_check_load(Oid relid);
 
 #endif

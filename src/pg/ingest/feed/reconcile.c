@@ -18,6 +18,7 @@
 
 #include "base/same_text.h"
 #include "lake/policy/policy.h"
+#include "pg/dml/constraints/unchecked.h"
 #include "pg/server/attempt.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
@@ -25,17 +26,32 @@
 #include "pg/server/sql.h"
 #include "pg/table/table.h"
 
+typedef struct Count
+{
+	char *query;
+	int64 rows;
+} Count;
+
+static void
+run_count(void *arg)
+{
+	Count *count = arg;
+	const BifangSpiRows found = bifang_spi(count->query);
+
+	count->rows = DatumGetInt64(bifang_spi_value(&found, 0, 1));
+}
+
+/* The rows of half a snapshot count too. */
 static int64
 count_rows(Oid relid, const char *left_out)
 {
 	const BifangScratch scratch = bifang_scratch_begin("bifang count");
-	const BifangSpiRows found =
-		bifang_spi(psprintf("SELECT pg_catalog.count(*) FROM ONLY %s WHERE (%s) IS NOT TRUE",
-							bifang_qualified_name(relid), left_out));
-	const int64 rows = DatumGetInt64(bifang_spi_value(&found, 0, 1));
+	Count count = {psprintf("SELECT pg_catalog.count(*) FROM ONLY %s WHERE (%s) IS NOT TRUE",
+							bifang_qualified_name(relid), left_out)};
 
+	bifang_with_unchecked_rows(run_count, &count);
 	bifang_scratch_end(scratch);
-	return rows;
+	return count.rows;
 }
 
 int64
@@ -235,8 +251,11 @@ bifang_feeds_accept_marks(int64 table_id)
 	bifang_foreach (BifangFeedState, s, bifang_feed_states(table_id, NULL))
 	{
 		BifangFeedMark mark = bifang_feed_mark_parse(s->offsets, s->topic);
+		BfIngestSnapshot *snapshot = &mark.past.snapshot;
 
-		if (!mark.past.is_outdated && mark.past.n_skipped < BIFANG_SKIPPED_ALERT)
+		if (bf_ingest_snapshot_is_open(snapshot))
+			snapshot->change_ns = snapshot->row_ns;
+		else if (!mark.past.is_outdated && mark.past.n_skipped < BIFANG_SKIPPED_ALERT)
 			continue;
 		mark.past.is_outdated = false;
 		mark.past.n_skipped = 0;

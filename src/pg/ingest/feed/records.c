@@ -111,6 +111,17 @@ await_other_halves(BifangFeedRun *r, const List *halves)
 		elog(ERROR, "cannot ingest half of a change of topic \"%s\"", r->a->feed->topic);
 }
 
+/* Other partitions may have more rows of that snapshot. */
+static bool
+ends_snapshot(const BifangFeedRun *r, const BfIngestSnapshot *now)
+{
+	const BfIngestSnapshot *before = &r->tally.past.snapshot;
+
+	return r->a->feed->snapshots == BF_SNAPSHOTS_REPLACE && !bf_ingest_snapshot_is_open(now) &&
+		   (bf_ingest_snapshot_is_open(before) || now->row_ns != before->row_ns ||
+			now->end_ns != before->end_ns);
+}
+
 /* Metadata columns are not stored. */
 static const AttrNumber *
 stored_columns(Relation rel, Oid feed_relid)
@@ -156,8 +167,9 @@ apply_changes(BifangFeedRun *r, Relation rel, Snapshot snap)
 	r->is_rereading = &e.rereading;
 	bifang_events_read(&e);
 	await_other_halves(r, e.lone_halves);
-	if (r->is_partial && r->intake->n > 1 && bifang_key_attnums(rel) != NIL &&
-		bifang_events_rest_has_moved_key(&e))
+	if (r->is_partial && r->intake->n > 1 &&
+		(ends_snapshot(r, &e.past.snapshot) ||
+		 (bifang_key_attnums(rel) != NIL && bifang_events_rest_has_moved_key(&e))))
 		ask_for_all(r);
 	r->is_rereading = NULL;
 	bifang_delta_write(e.delta);

@@ -102,6 +102,9 @@ move_mark(Oid relid, int64 table_id, const BifangOptions *feed, const BifangFeed
 
 	bifang_kind_of(feed)->feed->seek(feed, to, &mark);
 	keep_past(&before, &mark);
+	/* One partition does not tell where a snapshot begins and ends. */
+	if (to->partition >= 0 && mark.n > 1)
+		mark.past.snapshot = before.past.snapshot;
 	(void) bifang_feeds_acknowledge(table_id);
 	state = bifang_feed_state(table_id, feed->topic, NULL);
 	state.offsets = bifang_feed_mark_text(&mark);

@@ -1,0 +1,93 @@
+/*
+ * pg/ingest/feed/reads.c: refuses readers of a table whose ingested rows are half a snapshot.
+ *
+ * A query that also reads the feeds may find the snapshot's end in the topic, so its overlay makes
+ * the check (dml/apply/overlay.h).
+ */
+#include "pg/ingest/feed/internal.h"
+
+#include "access/reloptions.h"
+#include "catalog/pg_foreign_table.h"
+#include "catalog/pg_inherits.h"
+#include "utils/lsyscache.h"
+#include "utils/snapmgr.h"
+#include "utils/syscache.h"
+
+#include "pg/ddl/options/table_options.h"
+#include "pg/dml/constraints/unchecked.h"
+#include "pg/ingest/hooks.h"
+#include "pg/server/dump_script.h"
+#include "pg/server/host.h"
+#include "pg/server/lists.h"
+#include "pg/server/version.h"
+
+/* The child is not locked, so it may be gone. */
+static bool
+has_snapshots_option(Oid child)
+{
+	HeapTuple tuple = SearchSysCache1(FOREIGNTABLEREL, ObjectIdGetDatum(child));
+	bool is_null;
+	Datum options;
+	bool found;
+
+	if (tuple == NULL)
+		return false;
+	options = SysCacheGetAttr(FOREIGNTABLEREL, tuple, Anum_pg_foreign_table_ftoptions, &is_null);
+	found = !is_null && bifang_option_given(untransformRelOptions(options), "snapshots") != NULL;
+	ReleaseSysCache(tuple);
+	return found;
+}
+
+/* The readers of other tables take no lock on a feed. */
+static bool
+may_replace_rows(Oid relid)
+{
+	if (get_rel_relkind(relid) != RELKIND_FOREIGN_TABLE)
+		return false;
+	bifang_foreach_oid (child, find_inheritance_children(relid, NoLock))
+		if (has_snapshots_option(child))
+			return true;
+	return false;
+}
+
+static void
+check_table(Oid relid, Snapshot snap)
+{
+	BifangScratch scratch;
+
+	if (!may_replace_rows(relid))
+		return;
+	scratch = bifang_scratch_begin("bifang feed states");
+	bifang_foreach (const BifangOptions, feed, bifang_feeds_of(relid, true))
+	{
+		BifangFeedMark mark;
+
+		if (feed->snapshots == BF_SNAPSHOTS_REPLACE && bifang_feed_mark(feed, snap, &mark))
+			bifang_feed_check_snapshot(feed, &mark.past);
+	}
+	bifang_scratch_end(scratch);
+}
+
+/* The ingest and the retention must be able to write. A dump has the mark, so its table fails in
+ * the same way. */
+void
+bifang_feeds_check_statement(const PlannedStmt *stmt, Snapshot snap)
+{
+	const AclMode writes =
+		stmt->commandType != CMD_SELECT ? ACL_INSERT | ACL_UPDATE | ACL_DELETE : ACL_NO_RIGHTS;
+
+	if (bifang_reads_unchecked_rows() || bifang_is_dumping())
+		return;
+	bifang_foreach (const BifangNeededPrivileges, p, bifang_needed_privileges(stmt))
+		if (!p->inh && (p->requiredPerms & ACL_SELECT) != 0 && (p->requiredPerms & writes) == 0)
+			check_table(p->relid, snap);
+}
+
+void
+bifang_feeds_check_load(Oid relid)
+{
+	Snapshot snap = RegisterSnapshot(GetTransactionSnapshot());
+
+	check_table(relid, snap);
+	UnregisterSnapshot(snap);
+}

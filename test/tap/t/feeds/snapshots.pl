@@ -1,0 +1,68 @@
+# With snapshots 'replace', a query sees a whole snapshot of the source or fails.
+use strict;
+use warnings;
+use PostgreSQL::Test::Utils;
+use Test::More;
+use Lake;
+use Feeds qw(start_feeds sql fed send_to rows becomes);
+use Peer;
+
+my ($node, $session) = start_feeds('feed_snapshots');
+my $unfinished = qr/^40001: .*snapshot of its source is not complete/;
+my $clock = 0;
+
+for my $n (1, 3)
+{
+	my $t = "s$n";
+	my $seen = sub {
+		my ($op, $id, $mark) = @_;
+		return [ $id, qq({"op": "$op", "after": {"id": $id}, "source": {"snapshot": "$mark"}, "ts_ms": @{[ ++$clock ]}}), $id % $n ];
+	};
+	my $snapshot = sub { my $first = shift; return $seen->('r', $first, 'first'), map { $seen->('r', $_, 'true') } @_; };
+	my $last = sub { return $seen->('r', $_[0], 'last_in_data_collection'); };
+	my $ingest = "SELECT FROM bifang.ingest('$t')";
+
+	fed($t, $n, 'id int', 'id', q{, value 'json', envelope 'debezium', snapshots 'replace'});
+	sql("SELECT bifang.create_consumer('$t', 'all'); ALTER TABLE $t SET (verify_interval = '1h')");
+	becomes($t, [ $last->(9) ], '(9)', "$n partitions: a first snapshot of one row");
+	becomes($t, [ $snapshot->(1, 2), $last->(3), $seen->('c', 4, 'false') ], '(1)(2)(3)(4)', 'a whole snapshot');
+
+	send_to($t, $snapshot->(2, 3));
+	like(rows($t), $unfinished, 'half a snapshot fails a query');
+	is(rows("ONLY $t"), '(1)(2)(3)(4)', '... but not one of the rows before it');
+	is(sql($ingest), q{}, 'it is ingested');
+	like(sql($_), $unfinished, "and then fails $_") for "TABLE $t", "TABLE ONLY $t", "SELECT count(*) FROM ONLY $t", "SELECT * FROM ONLY $t WHERE id = 4",
+		"COPY (TABLE ONLY $t) TO STDOUT", "SELECT FROM bifang.consume(NULL::$t, 'all')";
+	is(sql("SELECT FROM bifang.flush('$t'); DELETE FROM ONLY $t WHERE id < 0"), q{}, 'maintenance goes on');
+	like((run_command([ 'pg_dump', '-d', $node->connstr('postgres') ]))[0], qr/dump complete/, 'and so does a dump');
+	becomes($t, [ $seen->('r', 4, 'true'), $last->(5) ], '(2)(3)(4)(5)', 'the last row ends that');
+
+	send_to($t, $snapshot->(1, 2));
+	sql($ingest);
+	becomes($t, [ $snapshot->(2), $last->(6) ], '(2)(6)', 'so does a snapshot that starts again');
+	send_to($t, $snapshot->(1, 2));
+	sql($ingest);
+	becomes($t, [ $seen->('c', 3, 'false') ], '(1)(2)(3)', 'and a change that follows');
+	send_to($t, $snapshot->(4, 5));
+	is(sql("$ingest; SELECT bifang.acknowledge('$t')") . rows($t) . rows("ONLY $t"), '1(4)(5)(4)(5)', 'and bifang.acknowledge()');
+
+	becomes($t, [ $last->(7) ], '(4)(5)(7)', 'a last row that comes after all still belongs to its snapshot');
+	becomes($t, [ $last->(8) ], '(8)', 'a snapshot of one row replaces the rows');
+	becomes($t, [ $snapshot->(2, 1), $last->(3), $seen->('c', 4, 'false'), $last->(6), $seen->('c', 5, 'false') ], '(5)(6)', '... also behind another one');
+	is(sql("SELECT FROM bifang.seek_feed('${t}_topic', 0)") . rows($t) . sql($ingest) . rows("ONLY $t"), '(5)(6)(5)(6)', '... and after a rewind');
+	next if $n == 1;
+
+	my @late = $snapshot->(1, 2);
+	send_to($t, $last->(3));
+	sql($ingest);
+	send_to($t, $late[1]);
+	sql($ingest);
+	becomes($t, [ $late[0] ], '(1)(2)(3)', 'a last row may overtake the others');
+
+	send_to($t, $snapshot->(map { 3 * $_ + 1 } 1 .. 5), $last->(3));
+	is(sql("SELECT FROM bifang.ingest('$t', 1); SELECT count(*) FROM ONLY $t"), 6, 'an ingest that takes the last row takes all');
+}
+
+$session->quit;
+$node->stop;
+done_testing();
