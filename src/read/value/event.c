@@ -161,13 +161,27 @@ read_row(const BfiEvents *e, const BfJsonNode *row, BfEvent *change, BfError *er
 	return BF_OK;
 }
 
+/* The connector for MongoDB writes a document as a string, which its transform unpacks. */
+static bool
+is_document(const BfiEvents *e, const BfJsonNode *content, bool is_row)
+{
+	const BfJsonNode *deleted = bfi_json_member(content, BFI_DELETED_MEMBER);
+
+	if (!is_row)
+		return e->value->changed == NULL || e->value->changed->kind != BF_JSON_OBJECT;
+	return bfi_json_member(content, "_id") != NULL ||
+		   (deleted != NULL && deleted->kind == BF_JSON_FALSE);
+}
+
 BfStatus
 bfi_event_read(BfiEvents *e, BfView key, BfView value, BfEvent *change, BfError *err)
 {
 	const BfJsonNode *content = e->value != NULL ? bfi_source_content(e->value) : NULL;
+	const BfJsonNode *op;
 	bool is_row;
 
 	e->key_bytes = key;
+	e->has_all_columns = false;
 	change->key_hash = bfi_event_key_hash(key);
 	e->has_row = value.ptr != NULL && (content == NULL || content->kind != BF_JSON_NULL);
 	change->kind = e->has_row					? BF_EVENT_ROW
@@ -177,9 +191,13 @@ bfi_event_read(BfiEvents *e, BfView key, BfView value, BfEvent *change, BfError 
 		return BF_OK;
 	is_row = e->spec->envelope == BF_ENVELOPE_NONE || is_flattened(e, content);
 	BF_TRY(is_row ? read_row(e, content, change, err) : read_envelope(e, change, err));
+	op = bfi_json_member(content, is_row ? BFI_OP_MEMBER : "op");
+	e->is_insert = bfi_json_is_string(op, "c");
+	e->has_all_columns = e->spec->envelope != BF_ENVELOPE_NONE &&
+						 e->value->spec->encoding.format != BF_VALUES_PROTOBUF &&
+						 !is_document(e, content, is_row);
 	if (e->spec->n_key_columns > 0 ||
-		!(change->kind == BF_EVENT_DELETE ||
-		  bfi_json_is_string(bfi_json_member(content, is_row ? BFI_OP_MEMBER : "op"), "u")))
+		!(change->kind == BF_EVENT_DELETE || bfi_json_is_string(op, "u")))
 		return BF_OK;
 	bf_error(err, BF_ERR_CORRUPT, "an update or delete needs a table with a primary key");
 	return bfi_hinted(err, "Give the lake table a key with bifang.set_primary_key().");

@@ -24,7 +24,8 @@ typedef struct BifangEventRow
 	int32 partition;
 	TupleTableSlot *row;
 	TupleTableSlot *old_key; /* NULL: the change keeps its key, or is a delete */
-	Bitmapset *unchanged;	 /* the columns for which it has a placeholder */
+	Bitmapset *unchanged;	 /* the columns whose stored values stay */
+	Bitmapset *absent;		 /* the columns among them for which `row` has a default */
 } BifangEventRow;
 
 /* A half whose other half was not read. */
