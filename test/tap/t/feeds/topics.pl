@@ -114,6 +114,7 @@ peer('produce short 0 35 y 90000');
 my $lost = qr/topic "short" does not continue from the ingest offsets: offsets 50 to (\d+) of partition 0 are gone/;
 like(sql($_), qr/^55000: $lost/, "a loss is never fewer rows: $_") for 'SELECT count(*) FROM short', q{SELECT bifang.ingest('short')};
 my ($last) = lag_of('short') =~ $lost;
+like(sql(q{SELECT bifang.seek_feed('short_topic', 1)}), qr/^22023: .*starts at offset/, 'a seek does not pass over lost records either');
 is(sql(q{SELECT bifang.ingest('short', accept_loss => true)}), 119 - $last, 'until it is accepted');
 is(sql(q{SELECT count(*) FROM short}) . errors('short'), 169 - $last, 'and the table goes on');
 

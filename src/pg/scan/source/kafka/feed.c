@@ -69,8 +69,12 @@ sought_offset(BifangAsking *a, const BifangFeedSeek *to, int32 p)
 						(int64) a->topic.m.ends[p]),
 				 errhint("Name one partition, or use at => 'infinity' for the end of each.")));
 	if (offset < a->topic.m.starts[p] && offset > 0)
-		ereport(WARNING, (errmsg("partition %d of topic \"%s\" starts at offset " INT64_FORMAT, p,
-								 a->o->topic, (int64) a->topic.m.starts[p])));
+		ereport(ERROR,
+				(errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+				 errmsg("partition %d of topic \"%s\" starts at offset " INT64_FORMAT, p,
+						a->o->topic, (int64) a->topic.m.starts[p]),
+				 errdetail("Kafka has deleted the records before it."),
+				 errhint("Name one partition, or use offset 0 for the oldest record of each.")));
 	return Max(offset, a->topic.m.starts[p]);
 }
 
