@@ -141,7 +141,7 @@ judge_row(const BfValueDecoder *d, int32_t row, bool only_key, BfError *err)
 	BfValueJudge *judge = d->report.judge;
 	int32_t reason = d->spec->reason_field;
 
-	if (!judges_rows(d))
+	if (judge == NULL || judge->row == NULL)
 		return BF_OK;
 	bf_fill_end(&d->vectors[reason], row + 1);
 	for (int32_t f = 0; f <= reason; f++)
