@@ -161,18 +161,6 @@ read_row(const BfiEvents *e, const BfJsonNode *row, BfEvent *change, BfError *er
 	return BF_OK;
 }
 
-/* The connector for MongoDB writes a document as a string, which its transform unpacks. */
-static bool
-is_document(const BfiEvents *e, const BfJsonNode *content, bool is_row)
-{
-	const BfJsonNode *deleted = bfi_json_member(content, BFI_DELETED_MEMBER);
-
-	if (!is_row)
-		return e->value->changed == NULL || e->value->changed->kind != BF_JSON_OBJECT;
-	return bfi_json_member(content, "_id") != NULL ||
-		   (deleted != NULL && deleted->kind == BF_JSON_FALSE);
-}
-
 BfStatus
 bfi_event_read(BfiEvents *e, BfView key, BfView value, BfEvent *change, BfError *err)
 {
@@ -193,9 +181,9 @@ bfi_event_read(BfiEvents *e, BfView key, BfView value, BfEvent *change, BfError 
 	BF_TRY(is_row ? read_row(e, content, change, err) : read_envelope(e, change, err));
 	op = bfi_json_member(content, is_row ? BFI_OP_MEMBER : "op");
 	e->is_insert = bfi_json_is_string(op, "c");
-	e->has_all_columns = e->spec->envelope != BF_ENVELOPE_NONE &&
-						 e->value->spec->encoding.format != BF_VALUES_PROTOBUF &&
-						 !is_document(e, content, is_row);
+	/* MongoDB's connector writes a document as a string. A flattened one looks like any row. */
+	e->has_all_columns = !is_row && e->value->spec->encoding.format != BF_VALUES_PROTOBUF &&
+						 e->value->changed != NULL && e->value->changed->kind == BF_JSON_OBJECT;
 	if (e->spec->n_key_columns > 0 ||
 		!(change->kind == BF_EVENT_DELETE || bfi_json_is_string(op, "u")))
 		return BF_OK;

@@ -10,7 +10,8 @@
  * the record's key: from its members of the same names, or from all of it for a key of one column.
  *
  * With an envelope, an update keeps the stored value of a column that its row has no member for.
- * That does not hold for MongoDB's documents and for Protocol Buffers, which leave out their NULLs.
+ * That does not hold for MongoDB's documents and for Protocol Buffers, which leave out their NULLs,
+ * nor for flattened events, which may be such documents.
  *
  * Debezium sends an update of the primary key in two halves: a delete with the header
  * __debezium.newkey, and a create with the header __debezium.oldkey.

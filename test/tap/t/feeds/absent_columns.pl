@@ -29,8 +29,7 @@ fed('own', 1, 'id int, v int CHECK (v > 0)', 'id', "$debezium, bad_records 'skip
 becomes('own', [ changes('c', '{"id": 1, "v": 1}', '{"id": 2, "v": 1}') ], '(1,1)(2,1)', 'a table');
 sql(q{ALTER TABLE own ADD note text DEFAULT 'new'; UPDATE ONLY own SET note = 'mine' WHERE id = 1});
 becomes('own', [ changes('u', '{"id": 1, "v": 2}', '{"id": 2, "v": 2}', '{"id": 2, "v": -1}') ], '(1,2,mine)(2,2,new)', 'keeps a column of its own, and checks the others');
-becomes('own', [ [ undef, '{"id": 1, "v": 3}' ] ], '(1,3,mine)(2,2,new)', '... also with flattened events');
-becomes('own', [ [ undef, '{"op": "u", "before": {"id": 1, "v": 3}, "after": {"id": 3, "v": 4}}' ] ], '(2,2,new)(3,4,mine)', '... and when the key changes');
+becomes('own', [ [ undef, '{"op": "u", "before": {"id": 1, "v": 2}, "after": {"id": 3, "v": 4}}' ] ], '(2,2,new)(3,4,mine)', '... and when the key changes');
 sql('ALTER FOREIGN TABLE own_raw ADD headers jsonb');
 for my $half ([ 'd', 3, 'newkey', 4 ], [ 'c', 4, 'oldkey', 3 ], [ 'd', 8, 'newkey', 9 ], [ 'c', 9, 'oldkey', 8 ])
 {
@@ -60,6 +59,8 @@ becomes('nested', [ changes('c', '{"id": 1, "address": {"city": "Lyon"}}'), chan
 fed('mongo', 1, '_id int, v int', '_id', $debezium);
 becomes('mongo', [ changes('c', map { qq("{\\"_id\\": $_, \\"v\\": 1}") } 1, 2), changes('u', '"{\"_id\": 1}"'), [ undef, '{"_id": 2}' ] ], '(1,)(2,)',
 	"nor is a document's member, with an envelope or without");
+fed('renamed', 1, 'id int, v int', 'id', $debezium);
+becomes('renamed', [ map { [ undef, $_ ] } '{"id": 1, "v": 1}', '{"id": 1}' ], '(1,)', 'also if its key has another name');
 
 $session->quit;
 $node->stop;
