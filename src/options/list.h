@@ -753,7 +753,8 @@
 	  "Stores jsonb as Iceberg's variant, or any type as text that can be in a primary key.")      \
 	X(column_name, "column_name", ANY, ON_COLUMN, \
 	  TOLD("the column's name in SQL"), ANYONE, ALL, \
-	  "Name of the column in the source, if it differs from the SQL name.")                        \
+	  "Name of the column in the source, if it differs from the SQL name. CSV files need a " \
+	  "header for it.") \
 	X(occurrence, "occurrence", INT, ON_COLUMN, \
 	  VALUE("1"), ANYONE, FILES, \
 	  "Selects among several columns of the same name in a file, counting from 1.")                \
@@ -785,7 +786,7 @@
 	  "change events.") \
 	X(unit, "unit", TIME_UNIT, ON_COLUMN, \
 	  TOLD("the schema's, else ms; days for a date"), ANYONE, DECODED, \
-	  "Unit of a date or time that records give as a number.")                                     \
+	  "Unit of a date, time or interval that records give as a number.")                           \
 	X(base64_scale, "base64_scale", INT8, ON_COLUMN, \
 	  NO_DEFAULT, ANYONE, RECORDS, \
 	  "Scale of a decimal that Kafka Connect wrote in base64 without a schema.")                   \

@@ -154,6 +154,8 @@ extern BfStatus bf_flat_open(BfArena *a, BfSource *source, BfFlatTable table, Bf
  * column that shows why a record is bad.
  */
 extern bool bf_flat_has(const BfFlatFile *f, int32_t column);
+/* True if the column is a CSV field that is found by its position, and not by its name. */
+extern bool bf_flat_is_by_position(const BfFlatFile *f, int32_t column);
 /* True if it is an error for the file to lack a column of the table. */
 extern bool bf_flat_needs_columns(const BfFlatFile *f);
 /* True if the first JSON objects lack a column but have a member that no column reads, as after a

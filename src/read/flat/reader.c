@@ -48,6 +48,14 @@ bf_flat_has(const BfFlatFile *f, int32_t column)
 }
 
 bool
+bf_flat_is_by_position(const BfFlatFile *f, int32_t column)
+{
+	const BfFlatColumn *c = &f->table.columns[column];
+
+	return f->layout.by_position && !c->in_path && !c->is_reason;
+}
+
+bool
 bf_flat_needs_columns(const BfFlatFile *f)
 {
 	return f->layout.n_cells > 0;

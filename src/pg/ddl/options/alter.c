@@ -5,7 +5,7 @@
  *
  * A validator sees the options of one object; what a table is may stand on its server, and what a
  * column's option means on its table. So event triggers look at the end of the command, of ALTER
- * TABLE too, which takes foreign tables. Options of columns that were there before are let be.
+ * TABLE too, which takes foreign tables. Columns that the command leaves alone are let be.
  */
 #include "pg/ddl/options/alter.h"
 
@@ -23,9 +23,14 @@
 #include "nodes/parsenodes.h"
 #include "utils/acl.h"
 #include "utils/lsyscache.h"
+#include "utils/rel.h"
 #include "utils/syscache.h"
 
 #include "pg/catalog/option/options.h"
+#include "pg/ddl/options/table_options.h"
+#include "pg/scan/read/kind.h"
+#include "pg/scan/source/values.h"
+#include "pg/server/dump_script.h"
 #include "pg/server/lists.h"
 #include "pg/server/spi.h"
 
@@ -95,24 +100,74 @@ bifang_check_tables_of_server(Oid serverid)
 		(void) check_table(relid, &server);
 }
 
-/* Options of columns that the command gives. */
-static void
-check_commands(const AlterTableStmt *stmt, const BifangFormat *format)
+/* A dump can have options that an earlier release accepted. */
+void
+bifang_check_column_effects(const BifangOptions *o, List *columns)
 {
-	bifang_foreach (const AlterTableCmd, cmd, stmt->cmds)
+	if (IsBinaryUpgrade || bifang_dump_form() != BIFANG_DUMP_NONE)
+		return;
+	if (bifang_kind_of(o)->check_columns != NULL)
+		bifang_kind_of(o)->check_columns(o, columns);
+	bifang_foreach (FormData_pg_attribute, att, o->format->values ? columns : NIL)
 	{
-		List *options = NIL;
-		List *kept = NIL;
+		BfField field = {.name = NameStr(att->attname)};
+		BifangColumnOptions co;
 
-		if (cmd->subtype == AT_AlterColumnGenericOptions)
-			options = (List *) cmd->def;
-		else if (cmd->subtype == AT_AddColumn)
-			options = ((ColumnDef *) cmd->def)->fdwoptions;
-		bifang_foreach (DefElem, option, options)
-			if (option->defaction != DEFELEM_DROP)
-				kept = lappend(kept, option);
-		bifang_option_check_format(kept, BF_ON_COLUMN, format);
+		bifang_column_options_get(o->relid, att->attnum, &co);
+		if (bifang_values_try_type(&field, att))
+			bifang_values_check_column(&co, &field, att);
 	}
+}
+
+/* Returns the options that the command gives a column. */
+static List *
+column_options_in(const AlterTableCmd *cmd)
+{
+	List *options = NIL;
+	List *kept = NIL;
+
+	if (cmd->subtype == AT_AlterColumnGenericOptions)
+		options = (List *) cmd->def;
+	else if (cmd->subtype == AT_AddColumn)
+		options = ((ColumnDef *) cmd->def)->fdwoptions;
+	bifang_foreach (DefElem, option, options)
+		if (option->defaction != DEFELEM_DROP)
+			kept = lappend(kept, option);
+	return kept;
+}
+
+/* True if the command can leave one of the column's options without an effect. */
+static bool
+concerns_column(const AlterTableCmd *cmd, const char *column)
+{
+	if (cmd->subtype == AT_GenericOptions)
+		return bifang_option_in((List *) cmd->def, "header") != NULL;
+	if (cmd->subtype != AT_AlterColumnType && column_options_in(cmd) == NIL)
+		return false;
+	return strcmp(cmd->subtype == AT_AddColumn ? ((ColumnDef *) cmd->def)->colname : cmd->name,
+				  column) == 0;
+}
+
+static void
+check_commands(const AlterTableStmt *stmt, const BifangOptions *o)
+{
+	Relation rel = table_open(o->relid, AccessShareLock);
+	List *columns = NIL;
+
+	bifang_foreach (const AlterTableCmd, cmd, stmt->cmds)
+		bifang_option_check_format(column_options_in(cmd), BF_ON_COLUMN, o->format);
+	for (int i = 0; i < RelationGetNumberOfAttributes(rel); i++)
+	{
+		Form_pg_attribute att = TupleDescAttr(RelationGetDescr(rel), i);
+		bool is_concerned = false;
+
+		bifang_foreach (const AlterTableCmd, cmd, stmt->cmds)
+			is_concerned |= !att->attisdropped && concerns_column(cmd, NameStr(att->attname));
+		if (is_concerned)
+			columns = lappend(columns, att);
+	}
+	bifang_check_column_effects(o, columns);
+	table_close(rel, AccessShareLock);
 }
 
 List *
@@ -158,7 +213,9 @@ bifang_check_altered_table(const Node *command)
 	if (server->fdwid != get_foreign_data_wrapper_oid("bifang_fdw", true))
 		return;
 	bifang_server_options_get(server->serverid, &o);
-	check_commands(stmt, check_table(relid, &o));
+	o.format = check_table(relid, &o);
+	o.relid = relid;
+	check_commands(stmt, &o);
 }
 
 static bool

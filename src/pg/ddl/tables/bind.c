@@ -266,15 +266,21 @@ follow_location(Oid relid)
 /* The command --------------------------------------------------------------------------------- */
 
 static void
-check_column_options(Oid relid, const BifangFormat *format)
+check_column_options(const BifangOptions *o)
 {
-	Relation rel = relation_open(relid, NoLock);
-	TupleDesc desc = RelationGetDescr(rel);
+	Relation rel = relation_open(o->relid, NoLock);
+	List *columns = NIL;
 
-	for (int i = 0; i < desc->natts; i++)
-		if (!TupleDescAttr(desc, i)->attisdropped)
-			bifang_option_check_format(GetForeignColumnOptions(relid, (AttrNumber) (i + 1)),
-									   BF_ON_COLUMN, format);
+	for (int i = 0; i < RelationGetNumberOfAttributes(rel); i++)
+	{
+		Form_pg_attribute att = TupleDescAttr(RelationGetDescr(rel), i);
+		List *options = att->attisdropped ? NIL : GetForeignColumnOptions(o->relid, att->attnum);
+
+		bifang_option_check_format(options, BF_ON_COLUMN, o->format);
+		if (options != NIL)
+			columns = lappend(columns, att);
+	}
+	bifang_check_column_effects(o, columns);
 	relation_close(rel, NoLock);
 }
 
@@ -436,7 +442,7 @@ bifang_bind_new(Oid relid)
 	if (bifang_options_built_in(&o))
 		bifang_require_preloading("lake tables");
 	bifang_option_check_format(GetForeignTable(relid)->options, BF_ON_TABLE, o.format);
-	check_column_options(relid, o.format);
+	check_column_options(&o);
 	if (is_dumped && bifang_options_own(&o))
 	{
 		bifang_writers_admit(relid, BIFANG_ARRIVES_DUMPED, false);

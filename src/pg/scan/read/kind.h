@@ -169,6 +169,9 @@ typedef struct BifangKind
 	void (*explain)(const BifangWorklist *w, BifangExplainPart part, ExplainState *es);
 	/* Sends the NOTICE about the lines that a scan has left out. NULL: its readers count none. */
 	void (*tell_left_out)(const BifangScan *s);
+	/* Raises if an option has no effect on one of these attributes of the table. NULL: the table
+	 * is a log, or its columns' options do not depend on their types. */
+	void (*check_columns)(const BifangOptions *o, List *columns);
 	/* A command for each table that im->stmt asks for. */
 	void (*import)(struct BifangImport *im);
 } BifangKind;

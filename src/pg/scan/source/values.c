@@ -200,33 +200,34 @@ settle_hiding(BfValueSpec *spec, const BifangOptions *o)
 		spec->members[spec->key.field].may_hide = false;
 }
 
-static bool
-has_leaf(const BfField *f, bool (*is_wanted)(const BfField *f))
+bool
+bifang_values_has_leaf(const BfField *f, bool (*is_wanted)(const BfField *f))
 {
 	for (int32 i = 0; i < f->n_children; i++)
-		if (has_leaf(&f->children[i], is_wanted))
+		if (bifang_values_has_leaf(&f->children[i], is_wanted))
 			return true;
 	return is_wanted(f);
 }
 
-static void
-refuse_option(const char *option, Form_pg_attribute att, const char *purpose)
+void
+bifang_values_refuse_option(const char *option, Form_pg_attribute att, const char *purpose)
 {
 	ereport(ERROR,
 			(errcode(ERRCODE_FDW_INVALID_OPTION_NAME),
 			 errmsg("option \"%s\" has no effect on column \"%s\"", option, NameStr(att->attname)),
-			 errdetail("It is for %s.", purpose), errhint("Drop the option.")));
+			 errdetail("It is for %s, and the column has type %s.", purpose,
+					   bifang_pg_type_text(att->atttypid, att->atttypmod)),
+			 errhint("Drop option \"%s\", or give the column such a type.", option)));
 }
 
-static void
-check_options(const BifangColumnOptions *co, const BfField *f, Form_pg_attribute att)
+void
+bifang_values_check_column(const BifangColumnOptions *co, const BfField *f, Form_pg_attribute att)
 {
-	if (co->unit != BF_UNIT_NONE && !has_leaf(f, bf_value_takes_unit))
-		refuse_option("unit", att, "dates, times and intervals");
-	if (co->base64_scale != NULL && !has_leaf(f, bf_value_wants_number))
-		refuse_option("base64_scale", att, "numbers");
-	if (co->if_absent != NULL)
-		(void) DirectFunctionCall1(json_in, CStringGetDatum(co->if_absent));
+	if (co->unit != BF_UNIT_NONE && !bifang_values_has_leaf(f, bf_value_takes_unit))
+		bifang_values_refuse_option("unit", att,
+									"dates, times and intervals that are given as numbers");
+	if (co->base64_scale != NULL && !bifang_values_has_leaf(f, bf_value_wants_number))
+		bifang_values_refuse_option("base64_scale", att, "numbers");
 }
 
 static void
@@ -274,7 +275,8 @@ add_members(BfValueSpec *spec, const BifangOptions *o, Relation rel)
 		Assert(spec->schema.n_fields > spec->reason_field);
 		f->name = name;
 		set_type(f, att);
-		check_options(&co, f, att);
+		if (co.if_absent != NULL)
+			(void) DirectFunctionCall1(json_in, CStringGetDatum(co.if_absent));
 		m.in_base64 = co.base64_scale != NULL;
 		m.scale = m.in_base64 ? scale_of(co.base64_scale) : 0;
 		m.for_lake = o->feeds_parent;

@@ -28,6 +28,14 @@ extern BfValueSource bifang_values_source(const BifangOptions *o, bool of_key);
 extern bool bifang_values_convert_offsets(const BifangOptions *o);
 /* Sets the type in which members are decoded for the column; false if there is none. */
 extern bool bifang_values_try_type(BfField *f, Form_pg_attribute att);
+/* True if the field, or one inside it, is wanted. */
+extern bool bifang_values_has_leaf(const BfField *f, bool (*is_wanted)(const BfField *f));
+/* Raises if the option unit or base64_scale has no effect on a column that is decoded as `f`. */
+extern void
+bifang_values_check_column(const BifangColumnOptions *co, const BfField *f, Form_pg_attribute att);
+/* Raises for an option that is only for columns of other types, which `purpose` names. */
+extern void
+bifang_values_refuse_option(const char *option, Form_pg_attribute att, const char *purpose);
 /* Where the server reads time zones. */
 extern const char *bifang_zone_dir(void);
 /* Palloc'd. Where values are bytes its schema is the log's. */

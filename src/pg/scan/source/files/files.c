@@ -165,6 +165,7 @@ const BifangKind bifang_file_kinds[] = {
 				.option_groups = TEXT_OPTIONS | BF_OPTIONS_DELIMITED,
 				LOCATION},
 	 .tiers = csv_tiers,
+	 .check_columns = bifang_files_check_columns,
 	 FUNCTIONS},
 	{.format = {.name = "json",
 				.is = "JSON files",
@@ -172,6 +173,7 @@ const BifangKind bifang_file_kinds[] = {
 				.option_groups = TEXT_OPTIONS | BF_OPTIONS_MEMBERS,
 				LOCATION},
 	 .tiers = json_tiers,
+	 .check_columns = bifang_files_check_columns,
 	 FUNCTIONS},
 	{.format.name = NULL},
 };

@@ -131,6 +131,13 @@ literal_of_column(const BfField *f, const BifangOptions *o, Oid typid)
 }
 
 void
+bifang_flat_describe(BfFlatColumn *c, const BifangOptions *o, Form_pg_attribute att)
+{
+	set_type(&c->field, o, att);
+	c->literal = literal_of_column(&c->field, o, att->atttypid);
+}
+
+void
 bifang_flat_declare(BifangFilesWork *work, const BifangOptions *o)
 {
 	Relation rel = table_open(o->relid, AccessShareLock);
@@ -152,8 +159,7 @@ bifang_flat_declare(BifangFilesWork *work, const BifangOptions *o)
 		if (co.meta != BF_FACT_NONE)
 			continue;
 		c->field.name = pstrdup(bifang_to_utf8(bifang_column_name(&co, NameStr(att->attname))));
-		set_type(&c->field, o, att);
-		c->literal = literal_of_column(&c->field, o, att->atttypid);
+		bifang_flat_describe(c, o, att);
 		c->is_inferred =
 			co.inferred != NULL &&
 			strcmp(co.inferred, bifang_pg_type_text(att->atttypid, att->atttypmod)) == 0;

@@ -59,8 +59,13 @@ bifang_files_check_unit(const BfOpenFile *file, const BifangFileColumn *c, const
 
 /* flat.c, for text formats; all is palloc'd */
 extern const BfFlatOptions *bifang_flat_options(const BifangOptions *o);
+/* Sets the type and the literal of a column that has its name. */
+extern void bifang_flat_describe(BfFlatColumn *c, const BifangOptions *o, Form_pg_attribute att);
 /* Sets the declared columns of the work and of its set. */
 extern void bifang_flat_declare(BifangFilesWork *work, const BifangOptions *o);
+
+/* effects.c; of BifangKind */
+extern void bifang_files_check_columns(const BifangOptions *o, List *columns);
 
 /* schema.c */
 extern void bifang_files_send(const BfNotices *notices);
