@@ -11,7 +11,7 @@
 	X(missing_columns, "missing_columns", MISSING_COLUMNS, ON_TABLE | ON_IMPORT, \
 	  VALUE("error"), ANYONE, FILES, \
 	  "Handling of a file that lacks a column: raise an error or return NULL. With 'null', a CSV " \
-	  "record may also end early. In JSON, the error comes only if members seem renamed.")         \
+	  "record may also end early. In JSON, a NOTICE takes the place of the error.")                \
 	X(hive_partitioning, "hive_partitioning", HIVE_MODE, ON_TABLE | ON_IMPORT, \
 	  VALUE("auto"), ANYONE, FILES, \
 	  "Reads key=value directories as columns. With true, a directory always takes precedence "    \

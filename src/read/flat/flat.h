@@ -156,11 +156,8 @@ extern BfStatus bf_flat_open(BfArena *a, BfSource *source, BfFlatTable table, Bf
 extern bool bf_flat_has(const BfFlatFile *f, int32_t column);
 /* True if the column is a CSV field that is found by its position, and not by its name. */
 extern bool bf_flat_is_by_position(const BfFlatFile *f, int32_t column);
-/* True if it is an error for the file to lack a column of the table. */
+/* False for an empty file, which lacks no column. */
 extern bool bf_flat_needs_columns(const BfFlatFile *f);
-/* True if the first JSON objects lack a column but have a member that no column reads, as after a
- * rename. `note` then names both. */
-extern bool bf_flat_doubts_members(const BfFlatFile *f, BfError *note);
 
 /* Whether reading a column relies on the guess that the point in 1.234 is a decimal point. */
 typedef enum BfFlatPoint

@@ -646,7 +646,7 @@ struct BfFlatFile
 	BfiEnvelope envelope;
 	bool has_json_lines; /* the rows are top-level values, not elements of an array */
 	BfiJsonPlace place;
-	const char *unread_member; /* a name in the first JSON objects that no column reads, or NULL */
+	bool has_objects; /* the head of the JSON file has one */
 	/* Hashes of the JSON record's names, in their order; NULL: not needed yet. */
 	int64_t *member_hashes;
 };

@@ -11,8 +11,6 @@
 #include "base/ascii.h"
 
 #define SAMPLE_RECORDS 1000
-/* Records that are searched for a member that no column reads. */
-#define MEMBER_RECORDS 32
 /* An error so close to the limit of a record's length may be a token that the limit has cut. */
 #define TOKEN_BYTES 64
 #define ESCAPE_BYTES 6
@@ -464,60 +462,6 @@ settle_dates(BfFlatFile *f)
 	bfi_follow_usual(f);
 }
 
-static bool
-is_read(const BfFlatFile *f, const BfJsonNode *m)
-{
-	for (const BfiFlatColumn *c = f->columns; c < f->columns + f->table.n_columns; c++)
-		if (c->node == f->values.source.top ||
-			(c->node != NULL && c->node >= m && c->node < m + m->n_nodes))
-			return true;
-	return false;
-}
-
-/* A member that several columns could mean is for the reader to refuse. */
-static BfStatus
-find_unread_member(BfFlatFile *f, BfError *err)
-{
-	const BfJsonNode *top = f->values.source.top;
-	BfError ignored;
-
-	for (BfiFlatColumn *c = f->columns; c < f->columns + f->table.n_columns; c++)
-		if (bfi_json_find_member(f, c, &ignored) != BF_OK)
-			return BF_OK;
-	for (const BfJsonNode *m = top + 1; m < top + top->n_nodes && f->unread_member == NULL;
-		 m += m->n_nodes)
-		if (!is_read(f, m))
-			BF_TRY_PTR(f->arena, f->unread_member,
-					   bf_arena_strndup(f->arena, (const char *) m->name.ptr, m->name.len), err);
-	return BF_OK;
-}
-
-/* The member's name is data of the file, so it is shown only to a role that may see values. */
-bool
-bf_flat_doubts_members(const BfFlatFile *f, BfError *note)
-{
-	for (int32_t i = 0; f->unread_member != NULL && i < f->table.n_columns; i++)
-	{
-		const BfFlatColumn *c = &f->table.columns[i];
-		char name[BFI_QUOTE_BYTES] = "";
-
-		if (f->columns[i].in_file || c->in_path || c->is_reason || f->table.options->allows_narrow)
-			continue;
-		if (c->member.may_quote)
-			bfi_quote(
-				(BfView){(const uint8_t *) f->unread_member, (uint32_t) strlen(f->unread_member)},
-				name);
-		bf_error(note, BF_ERR_VALUE,
-				 "the first objects have no member for column \"%s\", but the member%s that no "
-				 "column reads",
-				 c->field.name, name);
-		note->hint = "If the member was renamed, add a column for the new name. If it is optional, "
-					 "set option \"missing_columns\" to 'per_file'.";
-		return bf_error_object(note, bf_source_name(f->in.source)) == BF_ERR_VALUE;
-	}
-	return false;
-}
-
 /* Leaves the input where it is. *first is NULL if the window has no complete record. */
 static BfStatus
 look_at_window(BfFlatFile *f, const uint8_t **first, int32_t *n_found, BfError *err)
@@ -543,8 +487,6 @@ look_at_window(BfFlatFile *f, const uint8_t **first, int32_t *n_found, BfError *
 		if (found)
 			BF_TRY(note_members(f, n_found, err));
 		wants_dates = found && note_dates(f);
-		if (found && i < MEMBER_RECORDS && *n_found < f->table.n_columns)
-			BF_TRY(find_unread_member(f, err));
 	}
 	f->in.pos = start;
 	f->place = BFI_JSON_OUTSIDE;
@@ -599,6 +541,7 @@ bfi_json_open(BfFlatFile *f, BfError *err)
 		BF_TRY(bfi_input_more(&f->in, BF_STREAM_HEAD_BYTES, err));
 	}
 	settle_dates(f);
+	f->has_objects = first != NULL;
 	if (first == NULL || n_found > 0 || !needs_members)
 		return BF_OK;
 	return bfi_input_fail(&f->in, first, "the first objects have none of the table's columns",

@@ -58,7 +58,7 @@ bf_flat_is_by_position(const BfFlatFile *f, int32_t column)
 bool
 bf_flat_needs_columns(const BfFlatFile *f)
 {
-	return f->layout.n_cells > 0;
+	return f->layout.n_cells > 0 || f->has_objects;
 }
 
 BfFlatPoint

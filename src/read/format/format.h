@@ -68,8 +68,7 @@ typedef struct BfOpenFile
 	int32_t n_groups;		/* number of row groups, if the format has them */
 	int64_t n_rows_claimed; /* row count set by bf_file_expect_rows; -1: no number is expected */
 	bool needs_columns; /* a column that the file lacks is an error, unless an option allows it */
-	const BfError *notice; /* a notice for the user about an uncertain guess; may be NULL */
-	void *own;			   /* the format's private state for the file */
+	void *own;			/* the format's private state for the file */
 } BfOpenFile;
 
 /* A column of a foreign table over plain files. */
@@ -140,7 +139,7 @@ struct BfFileFormat
 	BfIceFormat in_manifests;
 	/* The format's files have no magic number and no types, and may be compressed as a whole. */
 	bool is_text;
-	bool is_sparse;			   /* any record may lack any column */
+	bool is_sparse;			   /* any record may lack any column, so a file that does is no error */
 	bool needs_common_columns; /* files belong together only if they share column names */
 	/* True if scans cut the files into splits. If a plain file cannot be cut, its first split has
 	 * all rows. */

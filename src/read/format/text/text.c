@@ -102,13 +102,10 @@ static BfStatus
 open_file(BfArena *a, BfOpenFile *f, BfError *err)
 {
 	BfFlatFile *file;
-	BfError notice = {0};
 
 	BF_TRY(open_head(a, &f->access, &file, err));
 	f->own = file;
 	f->needs_columns = bf_flat_needs_columns(file);
-	if (bf_flat_doubts_members(file, &notice))
-		BF_TRY_PTR(a, f->notice, bf_arena_memdup(a, &notice, sizeof notice), err);
 	return BF_OK;
 }
 

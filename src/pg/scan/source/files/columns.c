@@ -76,7 +76,7 @@ bifang_files_columns(BfArena *a, const BifangOptions *o, const BfOpenFile *file,
 			f->has_default &= !key->may_be_null || format->means_null_key == NULL ||
 							  !format->means_null_key(file);
 		}
-		else if (!found && file->needs_columns)
+		else if (!found && file->needs_columns && !format->is_sparse)
 			check_missing(o, path, &c->is);
 		else if (!format->is_text)
 			bifang_files_check_unit(file, c, f);

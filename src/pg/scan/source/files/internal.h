@@ -21,7 +21,7 @@ typedef struct BifangFilesWork
 	bool *foreign;				 /* it is not */
 	const BfScanSource *planned; /* the sources of the current plan */
 	int32 *numbers;				 /* for each of those, its position among all sources */
-	List *notices;				 /* the texts of the files' notices that were sent */
+	List *missing;				 /* the declared columns that a NOTICE has named */
 } BifangFilesWork;
 
 static inline BifangFilesWork *

@@ -11,7 +11,6 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
-#include "pg/server/lists.h"
 
 #define NOTICES_MAX 10
 
@@ -63,19 +62,29 @@ ask(BifangScan *s, BfArena *a, const BfSchema *schema, BfProjection *projection,
 	*filter = bifang_scan_row_filter(s, a, bifang_scan_pred(s, a), s->cols.n_vectors, NULL);
 }
 
-/* Many files can have the same notice. */
+/* Any JSON object may lack a member, so a file that lacks a column gets a NOTICE in place of the
+ * error. A scan names each column once. */
 static void
-tell_once(const BifangScan *s, const BfError *notice)
+tell_of_missing(const BifangScan *s, const BfOpenFile *file, const int32 *declared)
 {
 	BifangFilesWork *work = bifang_files_work(s->work);
-	MemoryContext old;
 
-	if (list_length(work->notices) == NOTICES_MAX || bifang_has_text(work->notices, notice->text))
-		return;
-	bifang_warn(NOTICE, notice);
-	old = MemoryContextSwitchTo(GetMemoryChunkContext(work));
-	work->notices = lappend(work->notices, pstrdup(notice->text));
-	MemoryContextSwitchTo(old);
+	for (int32 i = 0; i < s->cols.n_vectors && list_length(work->missing) < NOTICES_MAX; i++)
+	{
+		MemoryContext old;
+
+		if (declared[i] < 0 || bf_flat_has(file->own, declared[i]) ||
+			list_member_int(work->missing, declared[i]))
+			continue;
+		ereport(NOTICE,
+				(errmsg("\"%s\": the first objects have no member for column \"%s\"",
+						bifang_shown(file->access.ref.uri), bifang_shown(s->cols.names[i])),
+				 errhint("If the member was renamed, add a column for the new name. If it is "
+						 "optional, set option \"missing_columns\" to 'per_file'.")));
+		old = MemoryContextSwitchTo(GetMemoryChunkContext(work));
+		work->missing = lappend_int(work->missing, declared[i]);
+		MemoryContextSwitchTo(old);
+	}
 }
 
 static void
@@ -90,9 +99,10 @@ open_file(BifangScan *s, BfArena *a, const BfScanUnit *u, BfProjection *projecti
 	BfOpenFile *file =
 		BIFANG_RESULT(BfOpenFile *, bifang_unit_open, s->work, a, u, &s->open.count->io);
 
-	if (file->notice != NULL && u->piece == 0)
-		tell_once(s, file->notice);
 	s->open.schema = choose_columns(s, a, file, &read);
+	if (file->format->is_sparse && file->needs_columns && u->piece == 0 &&
+		s->options.missing_columns == BF_MISSING_ERROR)
+		tell_of_missing(s, file, read.declared);
 	if (file->n_rows >= 0)
 		bifang_files_remember(s->work, u->source, file->n_rows);
 	bifang_learned_file(s->relid, file);
