@@ -276,6 +276,45 @@ is_repeated_below(const BfiSample *s, int32_t at)
 	return false;
 }
 
+/* True for an address of e-mail or of the web. */
+static bool
+is_address(BfView text)
+{
+	for (uint32_t i = 1; i + 2 < text.len; i++)
+		if (text.ptr[i] == '@' || memcmp(text.ptr + i, "://", 3) == 0)
+			return true;
+	return false;
+}
+
+/* Addresses are alike, and so are codes of one length that have a digit. */
+static bool
+has_same_pattern(BfView a, BfView b)
+{
+	return is_address(a) ? is_address(b)
+						 : a.len == b.len && stem_length(a) < a.len && stem_length(b) < b.len;
+}
+
+/* Does a cell of the record have the pattern of all values below it? A code needs two. */
+static bool
+has_pattern_below(const BfiSample *s, int32_t at)
+{
+	for (int32_t i = 0; i < s->records[at].n; i++)
+	{
+		const BfView own = bfi_cell_trimmed(&s->records[at].cells[i]);
+		int32_t n_filled = 0, n_alike = 0;
+
+		for (const BfiRecord *r = s->records + at + 1; r < s->records + s->n; r++)
+			if (i < r->n && !bfi_cell_is_blank(&r->cells[i]))
+			{
+				n_filled++;
+				n_alike += has_same_pattern(own, bfi_cell_trimmed(&r->cells[i]));
+			}
+		if (n_alike == n_filled && n_alike >= (is_address(own) ? 1 : 2))
+			return true;
+	}
+	return false;
+}
+
 /* One code above few numbers can be a value, whereas V1,V2 and Q1 above many are names. */
 bool
 bfi_line_is_like_rows(const BfiSample *s, int32_t at)
@@ -302,7 +341,7 @@ bfi_line_is_like_rows(const BfiSample *s, int32_t at)
 	}
 	if (n_codes > 0)
 		return n_codes == 1 && r->n > 1 && s->n - at <= FEW_RECORDS;
-	return n_nulls > 0 || is_repeated_below(s, at);
+	return n_nulls > 0 || is_repeated_below(s, at) || has_pattern_below(s, at);
 }
 
 bool
