@@ -204,6 +204,12 @@ refuse_width(BfFlatFile *f, BfError *err)
 			"the header, \"skip_lines\". Otherwise set option "
 			"\"missing_columns\" to 'null' to read NULL for the rest, or \"bad_records\" to "
 			"'skip'.";
+	else if (r->n == f->layout.n_cells + 1 && r->n <= BFI_CELLS_MAX &&
+			 bfi_cell_is_blank(&r->cells[r->n - 1]))
+		err->hint =
+			"If a value contains the delimiter, it needs quotes. If the line only ends with "
+			"a delimiter, declare one more column, skip the header with the options "
+			"\"skip_lines\" and \"header\" 'false', and set \"missing_columns\" to 'null'.";
 	else
 		err->hint = "A value that contains the delimiter needs quotes. Check the options "
 					"\"delimiter\", \"quote\", \"skip_lines\" and \"skip_last_lines\", or set "

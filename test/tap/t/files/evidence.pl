@@ -118,10 +118,30 @@ for my $change ('RENAME qty TO "QTY"', "OPTIONS (SET location '$dir/')")
 
 create('{"id":1,"amount":5}', q{});
 add('{"id":2}');
-is(rows(), '1|5;2|', 'a member can be missing');
+has(rows(), [ '1|5;2|;', 'NOTICE', last_file(), 'no member for column "amount"', '"missing_columns"' ], 'a file that lacks a member gets a NOTICE');
+is(said('SELECT sum(id) FROM f'), 3, '... if the query reads that column');
 add('{"id":3,"total":7}');
-has(rows(), [ '3|;', 'NOTICE', last_file(), 'column "amount"', 'member total', '"missing_columns"' ], 'a member that may have been renamed gets a NOTICE');
+is(scalar(() = rows() =~ /NOTICE/gx), 1, '... once for all files');
 is(rows(q{ALTER TABLE f OPTIONS (missing_columns 'per_file');}), '1|5;2|;3|', '... until the option allows it');
+has(read_as([ '{"a":1,"b":2}', '{"a":2}' ], 'a int, b int'), [ '1|2;2|;', 'NOTICE', last_file(), 'column "b"' ], 'so it is with declared columns');
+is(read_as([ qq({"a":1}\n{"a":2,"b":3}\n), '{"a":4,"b":null}', q{}, '[]' ], 'a int, b int'), '1|;2|3;4|', 'single objects may lack a member, and a file may have no object');
+
+# ---- a first line of words
+
+has(read_as("Ann,Oslo\nBo,Rome\n", 'name text, city text'), [ 'ERROR', '"header"' ], 'declared columns lose no line of words');
+has(read_as("Ann\nBo\n", 'name text'), [ 'ERROR', '"header"' ], '... nor does a single one');
+has(create("name,city\nAnn,Oslo\n", q{}), [ 'NOTICE', q{header 'true'} ], 'for inferred columns, it is the header');
+add("Bo,Rome\nCy,Bern\n");
+has(rows(), [ 'ERROR', '"header"' ], '... which a later file needs too');
+has(create($_, q{}), [ 'ERROR', 'a header or data', '"header"' ], 'it resembles the rows in ' . s/\n/ /grx)
+  for "Ann,Oslo\nBo,Oslo\n", "u17,Oslo\nu4,Rome\n", "Ann,ann\@a.org\nBo,\nCy,cy\@mail.net\n", "Ann,https://a.org\nBo,http://b.net/x\n", "a3f9c2,Oslo\nb71e0d,Rome\n0c44aa,Bern\n";
+unlike(create($_, q{}), qr/ERROR/x, 'it has names in ' . s/\n/ /grx)
+  for "name,email\nAnn,ann\@a.org\n", "\@id,name\n\@ann,Ann\n", "name,line1\nAnn,5 Elm\nBo,17 Oak Road\n", "name,sha1\nAnn,c3f9\n", "AB12,price\nCD34,5\nEF56,6\n";
+
+# ---- a delimiter at the end of some lines
+
+has(create("amount,tip\n5,1\n1,200,\n", q{}), [ 'ERROR', 'line 3', '3 fields instead of 2', 'ends with a delimiter', '"missing_columns"' ], 'an empty extra field can show a shifted row');
+is(read_as("a,b\n1,2\n3,4,\n", 'a int, b int, rest text', q{skip_lines '1'}, q{header 'false'}, q{missing_columns 'null'}), '1|2|;3|4|', "... and the hint's options read it");
 
 # ---- advice
 
