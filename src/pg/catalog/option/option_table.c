@@ -118,6 +118,12 @@ check_encoding(const BfOption *d, const char *value)
 				 errmsg("option \"%s\" cannot be \"%s\"", d->name, value),
 				 errhint("It can be WIN1252, SJIS, UTF-16LE, or another name that the server's "
 						 "\"iconv -l\" lists.")));
+	if (name != NULL && (strcmp(name, "JOHAB") == 0 || strstr(name, "CP1361") != NULL) &&
+		!may_be_old(d->name, value))
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("option \"%s\" cannot be \"%s\"", d->name, value),
+						errdetail("The C library reads each backslash in it as a won sign."),
+						errhint("Convert the files to UTF-8, and drop the option.")));
 }
 
 static void

@@ -24,6 +24,8 @@ for my $case ([ 'WIN1251', 'cp1251', "\x{434}\x{456}\x{457}" ], [ 'WIN1250', 'cp
 is(said(qq{ALTER TABLE f OPTIONS (SET encoding '$_')}), q{}, "PostgreSQL's name $_ is known")
   for qw(EUC_CN EUC_KR KOI8U WIN866 WIN874 GB18030), (map { "LATIN$_" } 1 .. 10), (map { "WIN125$_" } 0 .. 8), map { "ISO_8859_$_" } 5 .. 8;
 has(said(qq{ALTER TABLE f OPTIONS (SET encoding '$_')}), [ 'ERROR', 'iconv -l' ], "'$_' is no encoding") for 'klingon', 'CP1252//IGNORE', 'SQL_ASCII', q{};
+has(said(qq{ALTER TABLE f OPTIONS (SET encoding '$_')}), [ 'ERROR', 'backslash', 'UTF-8' ], "'$_' would lose its backslashes") for qw(JOHAB cp1361);
+is(read_as("name\nVi\xea\xf2t\n", 'name text', q{encoding 'WIN1258'}), encode('UTF-8', "Vi\x{1ec7}t"), 'a letter and its accent become one character');
 
 for my $encoding (qw(UTF-8 UTF-16LE UTF-16BE UTF-32LE UTF-32BE))
 {
