@@ -127,7 +127,7 @@ has(create('{"id":1,"amount":5}', 'id int, amuont int'), [ 'NOTICE', '"amuont"' 
 has(read_as('{"d":2026}', 'd date'), [ 'ERROR', 'can be a year', '"unit"' ], 'a year is no date');
 is(read_as('{"d":2026}', q{d date OPTIONS (unit 'days')}), '1975-07-20', '... unless it counts days');
 create([ ('{"a":1}') x 5, qq({"a":1}\n) x 600_000 . '{"b":7}' ], q{});
-is(said('SELECT sum(b) FROM f'), 7, 'a member gets its column, however late it comes');
+has(said('SELECT sum(b) FROM f'), [ "7\n", 'NOTICE', 'column "b"' ], 'a member gets its column, however late it comes');
 my $results = '{"n":2,"results":[{"id":1},{"id":2}]}';
 has(create($results, q{}), [ 'ERROR', q{"array_path" to 'results'} ], 'one object needs the option for its array');
 is(read_as($results, q{}, q{array_path '$'}), '2|[{"id": 1}, {"id": 2}]', '... which can also name the object');
