@@ -99,3 +99,9 @@ bf_parquet_spells_null_key(const BfParquetFile *f)
 		parse_version(version + strlen("version v"), &w);
 	return w.app == BFI_APP_DUCKDB && (w.major < 1 || (w.major == 1 && w.minor < 5));
 }
+
+bool
+bf_parquet_marks_zoned_times(const BfParquetFile *f)
+{
+	return f->writer.app == BFI_APP_DUCKDB;
+}

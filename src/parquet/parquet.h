@@ -94,6 +94,9 @@ extern int64_t bf_parquet_row_group_first_row(const BfParquetFile *f, int32_t rg
 extern const char *bf_parquet_created_by(const BfParquetFile *f); /* "" = unknown */
 /* Does the file's writer name the directory of a NULL key "NULL"? DuckDB did before 1.5. */
 extern bool bf_parquet_spells_null_key(const BfParquetFile *f);
+/* True if the writer marks a time of day as adjusted to UTC only if it had a zone. Others mark
+ * every time so, because the older annotations imply it. */
+extern bool bf_parquet_marks_zoned_times(const BfParquetFile *f);
 /* Key-value metadata; NULL when absent. */
 extern const char *bf_parquet_key_value(const BfParquetFile *f, const char *key);
 

@@ -139,6 +139,7 @@ typedef enum BfMeaningKind
 {
 	BF_MEANS_ITS_TYPE,
 	BF_MEANS_UTC_TIME,	   /* a time of day in UTC */
+	BF_MEANS_ZONED_TIME,   /* likewise, of a writer that marks no plain time so */
 	BF_MEANS_DURATION,	   /* the count is in nanoseconds */
 	BF_MEANS_MONTHS,	   /* a period that begins the count's months after January 1970 */
 	BF_MEANS_DAYS,		   /* likewise in days */

@@ -232,6 +232,8 @@ put_meant(BifangOut *o, const BfField *f, const BfValue *x, StringInfo s)
 
 	if (o->refused)
 		appendStringInfoString(s, "null");
+	else if (f->meaning.kind == BF_MEANS_ZONED_TIME)
+		put_string(s, JsonEncodeDateTime(buf, value, TIMETZOID, NULL));
 	else if (kind == BF_KIND_DECIMAL)
 		appendStringInfoString(s, DatumGetCString(DirectFunctionCall1(numeric_out, value)));
 	else if (kind == BF_KIND_INTERVAL)

@@ -21,6 +21,8 @@ bifang_meaning_applies(const BfField *f, Oid typid)
 		case BF_MEANS_ITS_TYPE:
 		case BF_MEANS_ROW_INDEX: return false;
 		case BF_MEANS_UTC_TIME: return typid == TIMETZOID;
+		case BF_MEANS_ZONED_TIME:
+			return typid != TIMEOID && TypeCategory(typid) != TYPCATEGORY_NUMERIC;
 		case BF_MEANS_INT128:
 		case BF_MEANS_UINT128: return typid != BYTEAOID;
 		default: return TypeCategory(typid) != TYPCATEGORY_NUMERIC;
@@ -60,6 +62,7 @@ Datum
 bifang_meant_value(BifangOut *o, const BfField *f, const BfValue *v)
 {
 	const BfMeaningKind kind = f->meaning.kind;
+	const bool is_time = kind == BF_MEANS_UTC_TIME || kind == BF_MEANS_ZONED_TIME;
 	bf_i128 n;
 
 	if (kind == BF_MEANS_INT128 || kind == BF_MEANS_UINT128)
@@ -70,10 +73,10 @@ bifang_meant_value(BifangOut *o, const BfField *f, const BfValue *v)
 							   o->column, o->file),
 						errhint("Declare it as bigint to read the numbers of the periods, or write "
 								"the file with pandas' to_timestamp().")));
-	n = kind != BF_MEANS_UTC_TIME		  ? server_count(f->meaning, v->v.i64)
+	n = !is_time						  ? server_count(f->meaning, v->v.i64)
 		: f->type.kind == BF_KIND_TIME_NS ? bf_floor_div(v->v.i64, NANOS_PER_MICRO)
 										  : v->v.i64;
-	if (kind == BF_MEANS_UTC_TIME && n >= 0 && n <= USECS_PER_DAY)
+	if (is_time && n >= 0 && n <= USECS_PER_DAY)
 		return TimeTzADTPGetDatum(BIFANG_NEW(TimeTzADT, (TimeADT) n, 0));
 	if (kind == BF_MEANS_DURATION && n == (int64) n)
 		return IntervalPGetDatum(BIFANG_NEW(Interval, .time = (int64) n));

@@ -99,6 +99,11 @@ bifang_type_default(const BfField *field, Oid *typid, int32 *typmod)
 		*typid = get_array_type(*typid);
 		return OidIsValid(*typid);
 	}
+	if (field->meaning.kind == BF_MEANS_ZONED_TIME)
+	{
+		*typid = TIMETZOID;
+		return true;
+	}
 	for (int i = 0; i < (int) lengthof(default_types); i++)
 	{
 		if (default_types[i].kind != t.kind)

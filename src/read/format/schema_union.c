@@ -151,6 +151,20 @@ wider_type(BfTypeReads can_read_as, BfType a, BfType b)
 	return can_read_as(b, a) ? a : can_read_as(a, b) ? b : BF_TYPE(STRING);
 }
 
+/* A time with a zone reads a plain one too. */
+static void
+widen_leaf(const BfSchemaUnion *u, BfField *f, const BfField *other)
+{
+	const bool has_zone =
+		f->meaning.kind == BF_MEANS_ZONED_TIME || other->meaning.kind == BF_MEANS_ZONED_TIME;
+
+	*f =
+		(BfField){.name = f->name,
+				  .type = wider_type(u->reads, bf_field_meant_type(f), bf_field_meant_type(other))};
+	if (has_zone && (f->type.kind == BF_KIND_TIME || f->type.kind == BF_KIND_TIME_NS))
+		f->meaning.kind = BF_MEANS_ZONED_TIME;
+}
+
 static BfStatus
 widen(const BfSchemaUnion *u, BfField *f, const BfField *other, BfError *err)
 {
@@ -164,9 +178,7 @@ widen(const BfSchemaUnion *u, BfField *f, const BfField *other, BfError *err)
 	else if (f->type.kind == BF_KIND_LIST && other->type.kind == BF_KIND_LIST)
 		return widen(u, f->children, other->children, err);
 	else if (f->n_children == 0 && other->n_children == 0 && other->type.kind != BF_KIND_NULL)
-		*f = (BfField){
-			.name = f->name,
-			.type = wider_type(u->reads, bf_field_meant_type(f), bf_field_meant_type(other))};
+		widen_leaf(u, f, other);
 	else if ((f->n_children == 0) != (other->n_children == 0) && other->type.kind != BF_KIND_NULL)
 		*f = (BfField){.name = f->name, .type = BF_TYPE(STRING)};
 	else if (f->type.kind == BF_KIND_LIST && other->type.kind != BF_KIND_NULL)

@@ -305,6 +305,23 @@ entry_of(const BfParquetFile *file, const char *key)
 	return (BfView){(const uint8_t *) text, text != NULL ? (uint32_t) strlen(text) : 0};
 }
 
+/* Replaces *fields by a copy, since the file's schema is shared. */
+static BfStatus
+mark_zoned_times(BfArena *a, BfField **fields, int32_t n, BfError *err)
+{
+	if (n > 0)
+		BF_TRY_PTR(a, *fields, bf_arena_memdup(a, *fields, (size_t) n * sizeof **fields), err);
+	for (int32_t i = 0; i < n; i++)
+	{
+		BfField *f = &(*fields)[i];
+
+		if (f->meaning.kind == BF_MEANS_UTC_TIME)
+			f->meaning.kind = BF_MEANS_ZONED_TIME;
+		BF_TRY(mark_zoned_times(a, &f->children, f->n_children, err));
+	}
+	return BF_OK;
+}
+
 BfStatus
 bf_parquet_describe(BfArena *a, const BfParquetFile *file, const BfSchema **out, BfError *err)
 {
@@ -319,5 +336,7 @@ bf_parquet_describe(BfArena *a, const BfParquetFile *file, const BfSchema **out,
 		notes.arrow.len = 0;
 	*schema = *bf_parquet_schema(file);
 	*out = schema;
+	if (bf_parquet_marks_zoned_times(file))
+		BF_TRY(mark_zoned_times(a, &schema->fields, schema->n_fields, err));
 	return bf_footer_notes_apply(a, &notes, schema, err);
 }

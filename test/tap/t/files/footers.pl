@@ -57,6 +57,13 @@ create('infinities/3.parquet');
 like(sql('CREATE TABLE lake USING bifang AS SELECT ts FROM f'), qr/^22008.*cannot\ store\ infinity/x, 'also from a foreign table');
 
 is(read_as('timetz.parquet', 'z timetz, t time') . q{ } . copy_as('timetz.parquet', 'z timetz(0), t time'), '07:30:00+00|07:30:00 07:30:00+00|07:30:00', 'a time in UTC stays one');
+is(read_as('timetz.parquet'), '07:30:00+00|07:30:00', "DuckDB's timetz is inferred");
+is(read_as('timetz.parquet', 'z text') . q{ } . read_as('timetz.parquet', 'z time'), '07:30:00+00 07:30:00', '... and only a time loses its zone');
+mkdir "$dir/$_" for qw(zoned unzoned);
+append_to_file("$dir/zoned/$_.parquet", slurp_file("$data/timetz.parquet")) for 1, 2;
+is(read_as("$dir/zoned"), '07:30:00+00|07:30:00;07:30:00+00|07:30:00', '... also in a folder');
+append_to_file("$dir/unzoned/1.parquet", slurp_file("$data/timetz.parquet") =~ s/DuckDB/Writer/grx);
+is(read_as("$dir/unzoned"), '07:30:00|07:30:00', 'other writers mark plain times as UTC too');
 
 is(read_as('int96.parquet', "ts $_") . q{ } . copy_as('int96.parquet', "ts $_"), '2026-03-01 04:30:00-05 2026-03-01 04:30:00-05', "INT96 is UTC for $_")
   for 'timestamptz', 'timestamptz(0)';
