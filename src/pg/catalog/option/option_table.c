@@ -94,7 +94,7 @@ iconv_name(const char *given)
 	char *name = pstrdup(known >= 0 ? pg_encoding_to_char(known) : given);
 
 	for (char *c = name; *c != '\0'; c++)
-		*c = *c == '_' ? '-' : (char) pg_ascii_toupper((unsigned char) *c);
+		*c = (char) (*c == '_' ? '-' : pg_ascii_toupper((unsigned char) *c));
 	if (known == PG_UTF8)
 		return NULL;
 	if (known == PG_SJIS || known == PG_BIG5 || known == PG_UHC)
