@@ -227,14 +227,6 @@ put_absent(BfValueDecoder *d, const BfiMemberColumn *c, int32_t row, BfError *er
 	return bfi_column_put_at(c, p, row, err);
 }
 
-/* Does the row's member of the column's name belong to another column? */
-static bool
-is_taken(const BfValueDecoder *d, const BfiMemberColumn *c)
-{
-	return (d->survey.has_former_names || d->spec->ignored_members != NULL) &&
-		   bfi_survey_is_taken(&d->survey, (int32_t) (c->vector - d->vectors));
-}
-
 /* The member is searched for unless `found` has a node. */
 static BfStatus
 put_member(BfValueDecoder *d, const BfiMemberColumn *c, BfiPlace found, int32_t row, BfError *err)
@@ -243,7 +235,8 @@ put_member(BfValueDecoder *d, const BfiMemberColumn *c, BfiPlace found, int32_t 
 
 	if (s->top == NULL)
 		return bfi_column_put(c, row, err);
-	if (is_taken(d, c))
+	if ((d->survey.has_former_names || d->spec->ignored_members != NULL) &&
+		bfi_survey_is_taken(&d->survey, (int32_t) (c->vector - d->vectors)))
 		return put_absent(d, c, row, err);
 	s->search.row_first = c->member->in_row;
 	if (found.node == NULL)
@@ -279,68 +272,28 @@ put_columns(BfValueDecoder *d, int32_t row, BfError *err)
 
 /* ---- a change ---- */
 
-/* A path into a value stands for no column of the source. */
-static bool
-is_absent_column(const BfValueDecoder *d, const BfiMemberColumn *c, BfiPlace found)
-{
-	const BfValueMember *m = c->member;
-
-	return d->events.has_all_columns && !m->of_key && !m->in_primary_key &&
-		   (m->is_named || c->path.n_steps == 1) && (found.node == NULL || is_taken(d, c));
-}
-
-/* A column without a default that it can hold needs the stored row. */
 static BfStatus
-try_default(BfValueDecoder *d, const BfiMemberColumn *c, int32_t row, uint8_t *value, BfError *err)
+put_changed_row(BfValueDecoder *d, int32_t row, uint8_t *lacking, BfError *err)
 {
-	BfValueJudge *judge = d->report.judge;
-	BfStatus status = put_absent(d, c, row, err);
+	bool is_partial = false;
 
-	if (status == BF_OK && judge != NULL)
-	{
-		judge->is_trial = true;
-		status = judge_member(d, c, row, err);
-		judge->is_trial = false;
-	}
-	*value = status == BF_OK ? BF_EVENT_ABSENT : BF_EVENT_UNCHANGED;
-	if (status != BF_ERR_CORRUPT || is_misfit(d))
-		return status;
-	bf_error_clear(err);
-	return BF_OK;
-}
-
-static BfStatus
-put_changed_column(BfValueDecoder *d, const BfiMemberColumn *c, int32_t row, bool is_update,
-				   uint8_t *value, BfError *err)
-{
-	BfiPlace found = {0};
-	bool lacks = false;
-
-	if (d->spec->changes->n_key_columns == 0)
-		return put_column(d, c, found, row, err);
-	if (bfi_event_lacks(c, &lacks, &found, err) != BF_OK)
-		return err->code == BF_ERR_CORRUPT ? put_column(d, c, found, row, err) : err->code;
-	if (lacks)
-		*value = BF_EVENT_UNCHANGED;
-	else if (!is_update || !is_absent_column(d, c, found))
-		return put_column(d, c, found, row, err);
-	else if (try_default(d, c, row, value, err) != BF_OK)
-		return bf_error_column(err, c->field->name);
-	if (*value == BF_EVENT_UNCHANGED)
-		bf_fill_begin(c->vector, row, false);
-	return BF_OK;
-}
-
-static BfStatus
-put_changed_row(BfValueDecoder *d, int32_t row, bool is_update, uint8_t *lacking, BfError *err)
-{
 	for (const BfiMemberColumn *c = d->columns; c < d->columns + d->n_columns; c++)
-		BF_TRY(put_changed_column(d, c, row, is_update, &lacking[c->vector - d->vectors], err));
-	if (d->report.judge != NULL)
 	{
-		d->report.judge->only_key = false;
-		d->report.judge->lacking = lacking;
+		BfiPlace found = {0};
+		bool lacks = false;
+
+		if (d->spec->changes->n_key_columns > 0 &&
+			bfi_event_lacks(c, &lacks, &found, err) != BF_OK && err->code != BF_ERR_CORRUPT)
+			return err->code;
+		lacking[c->vector - d->vectors] = lacks;
+		is_partial |= lacks;
+		if (lacks)
+			bf_fill_begin(c->vector, row, false);
+		else
+			BF_TRY(put_column(d, c, found, row, err));
 	}
+	if (d->report.judge != NULL)
+		d->report.judge->is_partial = is_partial;
 	return judge_row(d, row, false, err);
 }
 
@@ -357,7 +310,7 @@ put_key(BfValueDecoder *d, int32_t row, BfEvent *change, BfError *err)
 				 judge_member(d, c, row, err) != BF_OK)
 			return bf_error_column(err, c->field->name);
 	if (d->report.judge != NULL)
-		d->report.judge->only_key = true;
+		d->report.judge->is_partial = true;
 	return judge_row(d, row, true, err);
 }
 
@@ -413,7 +366,7 @@ put_event(BfValueDecoder *d, int32_t row, BfEvent *change, uint8_t *lacking, BfE
 	if (d->gave_old_key)
 		return BF_OK;
 	if (change->kind == BF_EVENT_ROW)
-		BF_TRY(put_changed_row(d, row, has_moved || !d->events.is_insert, lacking, err));
+		BF_TRY(put_changed_row(d, row, lacking, err));
 	else if (change->kind == BF_EVENT_DELETE)
 		BF_TRY(put_delete(d, row, change, err));
 	if (change->kind != BF_EVENT_ROW && change->kind != BF_EVENT_DELETE)

@@ -142,10 +142,7 @@ typedef struct BfValueJudge
 {
 	const bool *wants; /* by field */
 	int64_t entry;	   /* of the row's record; the decoder sets it */
-	/* The decoder sets these three too. */
-	bool only_key;			/* no other member of the row was shown */
-	const uint8_t *lacking; /* by field, a BfEventValue; NULL: the row has all values */
-	bool is_trial;			/* a bad value will not make a bad record */
+	bool is_partial;   /* the decoder sets it: some members of the row were not shown */
 	BfStatus (*value)(struct BfValueJudge *judge, int32_t field, const BfVector *v, int32_t row,
 					  BfError *err);
 	/* NULL: only members are checked. Else a row that stays bad with NULL members is skipped. */

@@ -165,11 +165,9 @@ BfStatus
 bfi_event_read(BfiEvents *e, BfView key, BfView value, BfEvent *change, BfError *err)
 {
 	const BfJsonNode *content = e->value != NULL ? bfi_source_content(e->value) : NULL;
-	const BfJsonNode *op;
 	bool is_row;
 
 	e->key_bytes = key;
-	e->has_all_columns = false;
 	change->key_hash = bfi_event_key_hash(key);
 	e->has_row = value.ptr != NULL && (content == NULL || content->kind != BF_JSON_NULL);
 	change->kind = e->has_row					? BF_EVENT_ROW
@@ -179,13 +177,9 @@ bfi_event_read(BfiEvents *e, BfView key, BfView value, BfEvent *change, BfError 
 		return BF_OK;
 	is_row = e->spec->envelope == BF_ENVELOPE_NONE || is_flattened(e, content);
 	BF_TRY(is_row ? read_row(e, content, change, err) : read_envelope(e, change, err));
-	op = bfi_json_member(content, is_row ? BFI_OP_MEMBER : "op");
-	e->is_insert = bfi_json_is_string(op, "c");
-	/* MongoDB's connector writes a document as a string. A flattened one looks like any row. */
-	e->has_all_columns = !is_row && e->value->spec->encoding.format != BF_VALUES_PROTOBUF &&
-						 e->value->changed != NULL && e->value->changed->kind == BF_JSON_OBJECT;
 	if (e->spec->n_key_columns > 0 ||
-		!(change->kind == BF_EVENT_DELETE || bfi_json_is_string(op, "u")))
+		!(change->kind == BF_EVENT_DELETE ||
+		  bfi_json_is_string(bfi_json_member(content, is_row ? BFI_OP_MEMBER : "op"), "u")))
 		return BF_OK;
 	bf_error(err, BF_ERR_CORRUPT, "an update or delete needs a table with a primary key");
 	return bfi_hinted(err, "Give the lake table a key with bifang.set_primary_key().");

@@ -9,10 +9,6 @@
  * A delete has only the columns of the primary key. They come from the deleted row, or else from
  * the record's key: from its members of the same names, or from all of it for a key of one column.
  *
- * With an envelope, an update keeps the stored value of a column that its row has no member for.
- * That does not hold for MongoDB's documents and for Protocol Buffers, which leave out their NULLs,
- * nor for flattened events, which may be such documents.
- *
  * Debezium sends an update of the primary key in two halves: a delete with the header
  * __debezium.newkey, and a create with the header __debezium.oldkey.
  *
@@ -78,20 +74,10 @@ typedef struct BfEventOrder
 	int64_t event_ns;	  /* when the connector made the event */
 } BfEventOrder;
 
-/* Whether a changed row has a column's value. */
-typedef enum BfEventValue
-{
-	BF_EVENT_HAS_VALUE,
-	/* It has BF_EVENT_PLACEHOLDER, so the value is that of the stored row. */
-	BF_EVENT_UNCHANGED,
-	/* The source's row has no such column. The decoded default counts if no row is stored. */
-	BF_EVENT_ABSENT
-} BfEventValue;
-
 /*
  * Describes one change event. It is the value of a decoder's change field, where it need not be
- * aligned. One byte for each field of the schema follows it, a BfEventValue. The record's key comes
- * last, if it has no row.
+ * aligned. One byte for each field of the schema follows it: 1 if the record has
+ * BF_EVENT_PLACEHOLDER instead of a value. The record's key comes last, if it has no row.
  */
 typedef struct BfEvent
 {

@@ -409,9 +409,7 @@ typedef struct BfiEvents
 	int32_t n_columns;
 	/* Of the current record. */
 	BfView key_bytes;
-	bool has_row;		  /* its value has the row that it changes or deletes */
-	bool has_all_columns; /* that row has a member for each column of its source */
-	bool is_insert;
+	bool has_row; /* its value has the row that it changes or deletes */
 } BfiEvents;
 
 /* Begins a record. Sets the kind, and what the event tells of the order. */

@@ -42,7 +42,6 @@ typedef struct Lack
 	int64 time;			  /* the time of another partition's change that supplied them */
 	Bitmapset *unchanged; /* lacking columns that the table's row must supply */
 	bool is_orphan;		  /* the table's row was deleted before this change */
-	Bitmapset *defaults;  /* lacking columns that have a default for lack of such a row */
 } Lack;
 
 struct BifangDeltaEntry
@@ -58,8 +57,7 @@ struct BifangDeltaEntry
 	uint32 hash;
 };
 
-/* An entry in a spill. Its row follows, or a row with its key, and then its three sets of columns.
- */
+/* An entry in a spill. Its row follows, or a row with its key, and then its two sets of columns. */
 typedef struct Spilled
 {
 	BifangDeltaSource source;
@@ -68,7 +66,6 @@ typedef struct Spilled
 	bool is_deleted;
 	AttrNumber n_lacking;
 	AttrNumber n_unchanged;
-	AttrNumber n_defaults;
 } Spilled;
 
 struct BifangDelta
@@ -181,10 +178,8 @@ store_row(BifangDelta *d, BifangDeltaEntry *e, TupleTableSlot *row, Lack lack)
 
 	lack.columns = bms_copy(lack.columns);
 	lack.unchanged = bms_copy(lack.unchanged);
-	lack.defaults = bms_copy(lack.defaults);
 	bms_free(e->lack.columns);
 	bms_free(e->lack.unchanged);
-	bms_free(e->lack.defaults);
 	e->lack = lack;
 	if (e->row != NULL)
 		pfree(e->row);
@@ -326,7 +321,6 @@ spill_entry(BifangDelta *d, const BifangDeltaEntry *e)
 	head.is_deleted = tuple == NULL;
 	head.n_lacking = (AttrNumber) bms_num_members(e->lack.columns);
 	head.n_unchanged = (AttrNumber) bms_num_members(e->lack.unchanged);
-	head.n_defaults = (AttrNumber) bms_num_members(e->lack.defaults);
 	if (head.is_deleted)
 	{
 		bifang_row_key_load(&d->keys, e->key, d->row);
@@ -337,7 +331,6 @@ spill_entry(BifangDelta *d, const BifangDeltaEntry *e)
 	appendBinaryStringInfo(&record, (const char *) tuple, (int) tuple->t_len);
 	append_columns(&record, e->lack.columns);
 	append_columns(&record, e->lack.unchanged);
-	append_columns(&record, e->lack.defaults);
 	bifang_spill_put(d->spill, e->hash, record.data, (uint32) record.len);
 }
 
@@ -384,7 +377,6 @@ restore_entry(BifangDelta *d, Spilled *record)
 
 	lack.columns = read_columns(&columns, record->n_lacking);
 	lack.unchanged = read_columns(&columns, record->n_unchanged);
-	lack.defaults = read_columns(&columns, record->n_defaults);
 	e->source = record->source;
 	store_row(d, e, record->is_deleted ? NULL : d->stored, lack);
 	return e;
@@ -486,8 +478,7 @@ fetch_columns(BifangDelta *d, const Datum *key, const Bitmapset *attnums, TupleT
 static void
 complete_row(BifangDelta *d, const BifangDeltaEntry *e, const Bitmapset *attnums)
 {
-	if ((e->lack.is_orphan || !fetch_columns(d, e->key, attnums, d->row)) &&
-		!bms_is_subset(attnums, e->lack.defaults))
+	if (e->lack.is_orphan || !fetch_columns(d, e->key, attnums, d->row))
 		d->spec.row_is_missing(d->spec.arg, e->source.origin,
 							   bifang_row_key_describe(&d->keys, e->key));
 }
@@ -507,7 +498,7 @@ inherit_columns(BifangDelta *d, BifangDeltaSource source, const Datum *key,
 	if (previous->row_bytes == 0)
 		return lack;
 	load_row(d, previous);
-	copy_columns(row, d->row, bms_difference(unchanged, previous->lack.unchanged));
+	copy_columns(row, d->row, unchanged);
 	if (!bifang_is_other_partition(previous->source, source))
 		lack.columns = bms_intersect(unchanged, previous->lack.columns);
 	lack.unchanged = bms_intersect(unchanged, previous->lack.unchanged);
@@ -636,14 +627,6 @@ void
 bifang_delta_put(BifangDelta *d, BifangDeltaSource source, TupleTableSlot *row,
 				 const Bitmapset *unchanged, TupleTableSlot *old_key)
 {
-	bifang_delta_put_with_defaults(d, source, row, unchanged, NULL, old_key);
-}
-
-void
-bifang_delta_put_with_defaults(BifangDelta *d, BifangDeltaSource source, TupleTableSlot *row,
-							   const Bitmapset *unchanged, const Bitmapset *absent,
-							   TupleTableSlot *old_key)
-{
 	MemoryContext caller;
 	bool moves = false;
 	BifangDeltaEntry *e;
@@ -662,14 +645,13 @@ bifang_delta_put_with_defaults(BifangDelta *d, BifangDeltaSource source, TupleTa
 		moves = !bifang_row_key_equal(&d->keys, d->key, d->old_key);
 	}
 	for (int a = bms_next_member(unchanged, -1); a >= 0; a = bms_next_member(unchanged, a))
-		row->tts_isnull[a - 1] |= !bms_is_member(a, absent);
+		row->tts_isnull[a - 1] = true;
 	e = find_entry(d, d->key);
 	if (is_outdated(e, source))
 		lend_columns(d, e, source, row, unchanged);
 	else if (!bms_is_empty(unchanged))
 		lack = moves ? inherit_from_old_key(d, source, unchanged, row)
 					 : inherit_columns(d, source, d->key, unchanged, row);
-	lack.defaults = bms_intersect(absent, lack.unchanged);
 	set_entry(d, source, d->key, row, lack);
 	if (moves)
 		set_entry(d, source, d->old_key, NULL, (Lack){0});
@@ -774,7 +756,7 @@ complete_rows(BifangDelta *d)
 	fetch_rows(d, keys, attnums, complete_entry, d);
 	d->is_completing = false;
 	for (const BifangDeltaEntry *e = d->first; keys != NIL && e != NULL; e = e->next)
-		if (!bms_is_subset(e->lack.unchanged, e->lack.defaults))
+		if (!bms_is_empty(e->lack.unchanged))
 			d->spec.row_is_missing(d->spec.arg, e->source.origin,
 								   bifang_row_key_describe(&d->keys, e->key));
 	list_free(keys);

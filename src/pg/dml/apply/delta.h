@@ -54,11 +54,6 @@ extern BifangDelta *bifang_delta_new(const BifangDeltaSpec *spec);
  */
 extern void bifang_delta_put(BifangDelta *d, BifangDeltaSource source, TupleTableSlot *row,
 							 const Bitmapset *unchanged, TupleTableSlot *old_key);
-/* Likewise, but `row` has defaults for the columns in `absent`, a subset of `unchanged`. They count
- * if the key has no row. */
-extern void bifang_delta_put_with_defaults(BifangDelta *d, BifangDeltaSource source,
-										   TupleTableSlot *row, const Bitmapset *unchanged,
-										   const Bitmapset *absent, TupleTableSlot *old_key);
 extern void bifang_delta_delete(BifangDelta *d, BifangDeltaSource source, TupleTableSlot *key);
 /* Takes back all changes of a key. Another change of that key must follow. */
 extern void bifang_delta_revert(BifangDelta *d, BifangDeltaSource source, TupleTableSlot *key);

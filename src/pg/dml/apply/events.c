@@ -78,20 +78,20 @@ bifang_events_lack_row(const BifangOptions *feed, const char *key)
 {
 	bool stops = bifang_events_need_rows(feed);
 
-	ereport(stops ? ERROR : WARNING,
-			(errcode(BIFANG_ERRCODE_LACKS_VALUE),
-			 errmsg("a change event of topic \"%s\" lacks a value, and the table has no row to "
-					"take it from",
-					feed->topic),
-			 pg_class_aclcheck(feed->relid, GetUserId(), ACL_SELECT) == ACLCHECK_OK
-				 ? errdetail("The key is %s.", key)
-				 : 0,
-			 stops
-				 ? errhint("Set option \"bad_members\" of \"%s\" to 'null' to store NULL instead. "
-						   "With REPLICA IDENTITY FULL, the source sends all values.",
-						   get_rel_name(feed->relid))
-				 : errhint("The column is NULL. With REPLICA IDENTITY FULL, the source sends all "
-						   "values.")));
+	ereport(
+		stops ? ERROR : WARNING,
+		(errcode(BIFANG_ERRCODE_LACKS_VALUE),
+		 errmsg("a change event of topic \"%s\" lacks a large value, and the table has no row to "
+				"take it from",
+				feed->topic),
+		 pg_class_aclcheck(feed->relid, GetUserId(), ACL_SELECT) == ACLCHECK_OK
+			 ? errdetail("The key is %s.", key)
+			 : 0,
+		 stops ? errhint("Set option \"bad_members\" of \"%s\" to 'null' to store NULL instead. "
+						 "With REPLICA IDENTITY FULL, the source sends all values.",
+						 get_rel_name(feed->relid))
+			   : errhint("The column is NULL. With REPLICA IDENTITY FULL, the source sends all "
+						 "values.")));
 }
 
 /* ---- the scan ---- */
@@ -138,37 +138,27 @@ current_change(BifangScan *s)
 	return c;
 }
 
-/* Loads p->row. The caller frees the result with free_row. */
-static BifangEventRow
-load_row(const Pass *p, const Change *read)
+/* Returns the columns for which the record has a placeholder. */
+static Bitmapset *
+load_row(const Pass *p, const char *lacking)
 {
 	const int32 row = bifang_scan_slice(p->scan)->row;
 	int32 n;
 	const BifangColumn *columns = bifang_scan_columns(p->scan, &n);
-	BifangEventRow loaded = {read->event, read->partition, p->row};
+	Bitmapset *unchanged = NULL;
 
 	ExecStoreAllNullTuple(p->row);
 	for (const BifangColumn *c = columns; c < columns + n - 1; c++)
 	{
 		AttrNumber attnum = p->e->attnums[c->attnum];
-		const bool is_stored =
-			c->kind == BIFANG_FROM_FIELD && attnum <= RelationGetNumberOfAttributes(p->e->table);
+		bool lacks = c->kind == BIFANG_FROM_FIELD && lacking[c->number] != 0;
 
 		p->row->tts_values[attnum - 1] = c->values[row];
 		p->row->tts_isnull[attnum - 1] = c->isnull[row];
-		if (is_stored && read->lacking[c->number] != BF_EVENT_HAS_VALUE)
-			loaded.unchanged = bms_add_member(loaded.unchanged, attnum);
-		if (is_stored && read->lacking[c->number] == BF_EVENT_ABSENT)
-			loaded.absent = bms_add_member(loaded.absent, attnum);
+		if (lacks && attnum <= RelationGetNumberOfAttributes(p->e->table))
+			unchanged = bms_add_member(unchanged, attnum);
 	}
-	return loaded;
-}
-
-static void
-free_row(BifangEventRow c)
-{
-	bms_free(c.unchanged);
-	bms_free(c.absent);
+	return unchanged;
 }
 
 /* ---- doubts ---- */
@@ -296,8 +286,7 @@ put_change(Pass *p, const BifangEventRow *c)
 	TupleTableSlot *old_key = c->event.half == BF_EVENT_WHOLE ? c->old_key : NULL;
 
 	if (c->event.kind == BF_EVENT_ROW)
-		bifang_delta_put_with_defaults(p->e->delta, source, c->row, c->unchanged, c->absent,
-									   old_key);
+		bifang_delta_put(p->e->delta, source, c->row, c->unchanged, old_key);
 	else if (p->has_key)
 		bifang_delta_delete(p->e->delta, source, c->row);
 	if (c->event.kind != BF_EVENT_ROW && old_key != NULL)
@@ -307,7 +296,7 @@ put_change(Pass *p, const BifangEventRow *c)
 static void
 apply_change(Pass *p, const Change *read)
 {
-	BifangEventRow c = load_row(p, read);
+	BifangEventRow c = {read->event, read->partition, p->row, NULL, load_row(p, read->lacking)};
 
 	if (c.event.kind == BF_EVENT_OLD_KEY)
 	{
@@ -334,7 +323,7 @@ apply_change(Pass *p, const Change *read)
 		bifang_key_changes_collect(p->key_changes, &c);
 	else
 		put_change(p, &c);
-	free_row(c);
+	bms_free(c.unchanged);
 }
 
 /* A pass that reaches back has the last truncate already, and takes no other. */
@@ -468,7 +457,7 @@ has_moved_key(Pass *p)
 
 	if (!bf_event_has_key(c.event.kind))
 		return false;
-	free_row(load_row(p, &c));
+	bms_free(load_row(p, c.lacking));
 	return bifang_delta_has_elsewhere(p->e->delta, c.partition, p->row);
 }
 

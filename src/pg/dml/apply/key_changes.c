@@ -34,7 +34,6 @@ typedef struct Kept
 	Key *old_key;
 	MinimalTuple row;
 	Bitmapset *unchanged;
-	Bitmapset *absent;
 } Kept;
 
 /* The kept changes of one partition. */
@@ -141,7 +140,6 @@ bifang_key_changes_collect(BifangKeyChanges *k, const BifangEventRow *change)
 	{
 		kept.row = ExecCopySlotMinimalTuple(change->row);
 		kept.unchanged = bms_copy(change->unchanged);
-		kept.absent = bms_copy(change->absent);
 	}
 	run = run_of(k, change->partition);
 	run->changes = lappend(run->changes, bifang_copy_bytes(&kept, sizeof kept));
@@ -245,8 +243,8 @@ replay_row(const Replay *r, const Kept *c)
 	ExecClearTuple(r->row);
 	memcpy(r->row->tts_values, r->stored->tts_values, natts * sizeof(Datum));
 	memcpy(r->row->tts_isnull, r->stored->tts_isnull, natts * sizeof(bool));
-	bifang_delta_put_with_defaults(r->delta, r->source, ExecStoreVirtualTuple(r->row), c->unchanged,
-								   c->absent, old != NULL ? load_key(r, old) : NULL);
+	bifang_delta_put(r->delta, r->source, ExecStoreVirtualTuple(r->row), c->unchanged,
+					 old != NULL ? load_key(r, old) : NULL);
 	if (old != NULL)
 		old->is_deleted = false;
 }

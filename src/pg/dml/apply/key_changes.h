@@ -24,8 +24,7 @@ typedef struct BifangEventRow
 	int32 partition;
 	TupleTableSlot *row;
 	TupleTableSlot *old_key; /* NULL: the change keeps its key, or is a delete */
-	Bitmapset *unchanged;	 /* the columns whose stored values stay */
-	Bitmapset *absent;		 /* the columns among them for which `row` has a default */
+	Bitmapset *unchanged;	 /* the columns for which it has a placeholder */
 } BifangEventRow;
 
 /* A half whose other half was not read. */

@@ -35,7 +35,6 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
-#include "pg/server/lists.h"
 #include "pg/server/version.h"
 #include "pg/table/binding.h"
 #include "vec/fields.h"
@@ -57,7 +56,6 @@ typedef struct Check
 	Expr *expr;
 	BifangAuthor author;
 	ExprState *state;
-	Bitmapset *read; /* its attributes, as pull_varattnos numbers them */
 } Check;
 
 typedef struct Checker
@@ -202,7 +200,7 @@ check_column(Checker *checker, BfError *err)
 	/* The conversion may have been left halfway. */
 	bifang_out_free(c->out);
 	c->out = NULL;
-	if (checker->spec->bad_records == BF_BAD_ERROR && !checker->calls.is_trial &&
+	if (checker->spec->bad_records == BF_BAD_ERROR &&
 		(checker->spec->bad_members != BF_BAD_MEMBER_NULL || is_null ||
 		 c->field <= checker->spec->reason_field))
 		raise_for_record(checker, error);
@@ -232,18 +230,6 @@ run_check_as_author(Checker *checker)
 	bifang_run_as_author(checker->check->author, run_check, checker);
 }
 
-/* A constraint on a value of the stored row is left to the ingest's INSERT. */
-static bool
-reads_lacking_value(const Checker *checker, const Check *check)
-{
-	bifang_foreach (const Column, c, checker->calls.lacking != NULL ? checker->columns : NIL)
-		if (checker->calls.lacking[c->field] != BF_EVENT_HAS_VALUE &&
-			(bms_is_member(-FirstLowInvalidHeapAttributeNumber, check->read) ||
-			 bms_is_member(c->index + 1 - FirstLowInvalidHeapAttributeNumber, check->read)))
-			return true;
-	return false;
-}
-
 static void
 check_constraints(Checker *checker, BfError *err)
 {
@@ -252,8 +238,6 @@ check_constraints(Checker *checker, BfError *err)
 		const ErrorData *error;
 
 		checker->check = list_nth(checker->checks, i);
-		if (reads_lacking_value(checker, checker->check))
-			continue;
 		error = try_work(checker, run_check_as_author);
 		if (error != NULL && checker->spec->bad_records == BF_BAD_ERROR)
 			raise_for_record(checker, error);
@@ -299,8 +283,8 @@ check_row(BfValueJudge *judge, BfError *err)
 {
 	Checker *checker = (Checker *) judge;
 
-	return checker->checks != NIL && !judge->only_key ? guarded(checker, check_constraints, err)
-													  : BF_OK;
+	return checker->checks != NIL && !judge->is_partial ? guarded(checker, check_constraints, err)
+														: BF_OK;
 }
 
 /* ---- making a checker ---- */
@@ -360,8 +344,7 @@ add_checks(Checker *checker, Oid relid, const TupleConstr *constr)
 						   bifang_author_of_expression(relid, (Node *) expr));
 		bifang_run_as_author(check->author, plan_check, check);
 		checker->checks = lappend(checker->checks, check);
-		pull_varattnos((Node *) check->expr, 1, &check->read);
-		read = bms_add_members(read, check->read);
+		pull_varattnos((Node *) check->expr, 1, &read);
 	}
 	return read;
 }

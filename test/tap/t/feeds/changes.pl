@@ -76,7 +76,7 @@ becomes('d', [ [ qq({"schema": {"type": "struct"}, "payload": $key}), undef ] ],
 becomes('d', [ map { [ undef, qq({"schema": {"type": "struct"}, "payload": $_}) ] } event('c', row_of(3, 1, $whole)), event('t'), event('c', row_of(4, 1, $whole)) ],
 	"(4,p,1,$rest)", "a truncate, in Connect's envelope");
 send_to('d', [ $key, event('u', row_of(5, 1, $lacking)) ]);
-like(sql(q{SELECT bifang.ingest('d')}), qr/lacks a value/, 'an unavailable value without a row is an error');
+like(sql(q{SELECT bifang.ingest('d')}), qr/lacks a large value/, 'an unavailable value without a row is an error');
 is(sql(q{BEGIN; ALTER FOREIGN TABLE d_topic OPTIONS (bad_records 'skip'); SELECT FROM bifang.ingest('d'); SELECT id FROM d;
 	SELECT count(*) FROM bifang.bad_records WHERE topic = 'd'; ROLLBACK}), "4\n1", 'or a bad record that is skipped');
 sql(q{ALTER FOREIGN TABLE d_topic OPTIONS (bad_members 'null')});

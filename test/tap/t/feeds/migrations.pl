@@ -119,9 +119,9 @@ sql(q{DELETE FROM ONLY w});
 for my $case ([ typed(decimal(4), '{"id": 1, "n": "MDk="}'), 'n TYPE numeric(14,4)', '(1,1.2345,,,)' ],
 	[ changes('u', '{"id": 1, "n": "1.23456"}'), 'n TYPE numeric(50,5)', '(1,1.23456,,,)' ],
 	[ changes('u', '{"id": 1, "n": 1e-6}'), 'n TYPE numeric', '(1,0.000001,,,)' ],
-	[ changes('c', '{"id": 1, "t": "2024-01-01T00:00:00.123456Z"}'), 't TYPE timestamp(6)', '(1,,"2024-01-01 00:00:00.123456",,)' ],
-	[ changes('c', '{"id": 1, "f": 0.123456789012}'), 'f TYPE float8', '(1,,,0.123456789012,)' ],
-	[ changes('c', '{"id": 1, "d": "2024-01-01T10:00:00Z"}'), 'd TYPE timestamp', '(1,,,,"2024-01-01 10:00:00")' ])
+	[ changes('u', '{"id": 1, "t": "2024-01-01T00:00:00.123456Z"}'), 't TYPE timestamp(6)', '(1,,"2024-01-01 00:00:00.123456",,)' ],
+	[ changes('u', '{"id": 1, "f": 0.123456789012}'), 'f TYPE float8', '(1,,,0.123456789012,)' ],
+	[ changes('u', '{"id": 1, "d": "2024-01-01T10:00:00Z"}'), 'd TYPE timestamp', '(1,,,,"2024-01-01 10:00:00")' ])
 {
 	stops('w', [ $case->[0] ], qr/more precise than the column's type.*HINT: .*ALTER TABLE/s, "nothing is rounded before ALTER $case->[1]");
 	goes_on('w', "ALTER TABLE w ALTER $case->[1]", $case->[2], '... or after it');
@@ -135,7 +135,7 @@ fed('bare', 1, 'id int, n numeric(12,2), t time', 'id', $debezium);
 sql(q{ALTER FOREIGN TABLE bare_topic ALTER n OPTIONS (base64_scale '2')});
 stops('bare', [ changes('c', '{"id": 1, "n": "APo="}') ], qr/does not tell the scale.*HINT: .*"fixed_scales"/s, 'a decimal without its scale');
 goes_on('bare', q{ALTER FOREIGN TABLE bare_topic OPTIONS (fixed_scales 'true')}, '(1,2.50,)', 'needs a promise');
-stops('bare', [ changes('c', '{"id": 1, "t": 1000000}') ], qr/unit the change event does not tell.*HINT: .*"unit"/s, 'and a time its unit');
+stops('bare', [ changes('u', '{"id": 1, "t": 1000000}') ], qr/unit the change event does not tell.*HINT: .*"unit"/s, 'and a time its unit');
 goes_on('bare', q{ALTER FOREIGN TABLE bare_topic ALTER t OPTIONS (unit 'us')}, '(1,,00:00:01)', 'from the option');
 becomes('bare', [ typed('{"field": "t", "name": "io.debezium.time.Time"}', '{"id": 1, "t": 2000}') ], '(1,,00:00:02)', 'unless a schema has it');
 
