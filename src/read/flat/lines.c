@@ -286,12 +286,15 @@ is_address(BfView text)
 	return false;
 }
 
-/* Addresses are alike, and so are codes of one length that have a digit. */
+/* Addresses are alike, and so are codes of one length that have a digit. A name such as ICD10 has
+ * more letters before its digits than its codes. */
 static bool
 has_same_pattern(BfView a, BfView b)
 {
-	return is_address(a) ? is_address(b)
-						 : a.len == b.len && stem_length(a) < a.len && stem_length(b) < b.len;
+	if (is_address(a))
+		return is_address(b);
+	return a.len == b.len && stem_length(a) < a.len && stem_length(b) < b.len &&
+		   (stem_length(a) <= 2 || stem_length(a) <= stem_length(b));
 }
 
 /* Does a cell of the record have the pattern of all values below it? A code needs two. */
