@@ -64,6 +64,7 @@ SELECT left(failure($$SELECT pg_relation_size('lake', 'spoon')$$), 23);
 PREPARE echo (bigint) AS SELECT $1 = :size;
 EXECUTE echo(pg_table_size('lake'));
 EXECUTE echo(coalesce(pg_table_size(0), pg_catalog.pg_relation_size('lake')) + pg_relation_size('heap') - 8192);
+EXECUTE echo(CASE WHEN to_regclass('missing') IS NULL THEN pg_table_size('lake') ELSE pg_table_size('missing'::text) END);
 CREATE TABLE executed AS EXECUTE echo(pg_total_relation_size('lake'));
 TABLE executed;
 PREPARE shown (bigint) AS SELECT FROM heap WHERE $1 > 0;

@@ -5,9 +5,10 @@
 
 #include "executor/executor.h"
 #include "miscadmin.h"
+#include "nodes/makefuncs.h"
 #include "parser/parse_collate.h"
 #include "parser/parse_expr.h"
-#include "parser/parser.h"
+#include "utils/lsyscache.h"
 
 #include "pg/facade/internal.h"
 #include "pg/server/dependence.h"
@@ -93,69 +94,64 @@ arguments_of_execute(const Node *stmt)
 	}
 }
 
-/* Finds the outermost calls that have the name of a size function. EXECUTE refuses subqueries. */
+/* True if a call has the name of a size function. EXECUTE refuses subqueries. */
 static bool
-find_named_calls(Node *node, List **calls)
+names_size(Node *node, void *context)
 {
 	const char *name;
 
 	if (node == NULL || IsA(node, SubLink))
 		return false;
 	name = IsA(node, FuncCall) ? strVal(llast(((FuncCall *) node)->funcname)) : "";
-	if (strcmp(name, "pg_relation_size") != 0 && strcmp(name, "pg_table_size") != 0 &&
-		strcmp(name, "pg_total_relation_size") != 0)
-		return raw_expression_tree_walker(node, find_named_calls, calls);
-	*calls = lappend(*calls, node);
-	return false;
+	return strcmp(name, "pg_relation_size") == 0 || strcmp(name, "pg_table_size") == 0 ||
+		   strcmp(name, "pg_total_relation_size") == 0 ||
+		   raw_expression_tree_walker(node, names_size, context);
 }
 
-static List *
-named_calls(const PlannedStmt *stmt)
-{
-	List *calls = NIL;
-
-	(void) find_named_calls((Node *) arguments_of_execute(stmt->utilityStmt), &calls);
-	return calls;
-}
-
-/* Turns the call of a size function into the cast of its result, int8('8192'). A call of the
+/* Returns the value of an unparsed argument as a cast, such as '8192'::bigint. A call of the
  * replacement would not parse for a role that lacks USAGE on the extension's schema. */
-static void
-compute_size(FuncCall *named, const char *text)
+static Node *
+compute_argument(Node *argument, const char *text)
 {
 	ParseState *parse = make_parsestate(NULL);
 	A_Const *result = makeNode(A_Const);
+	TypeCast *cast = makeNode(TypeCast);
+	EState *estate = CreateExecutorState();
 	List *calls = NIL;
-	EState *estate;
-	Datum size;
-	Node *call;
+	bool is_varlena;
+	Datum value;
+	Oid output;
+	Node *e;
 
 	parse->p_sourcetext = text;
-	call = transformExpr(parse, copyObjectImpl(named), EXPR_KIND_EXECUTE_PARAMETER);
-	assign_expr_collations(parse, call);
-	if (!IsA(call, FuncExpr) || !bifang_is_size_function(((FuncExpr *) call)->funcid))
-		return;
-	(void) find_calls(call, &calls);
+	e = transformExpr(parse, argument, EXPR_KIND_EXECUTE_PARAMETER);
+	assign_expr_collations(parse, e);
+	(void) find_calls(e, &calls);
 	replace_calls(calls);
-	estate = CreateExecutorState();
-	size = ExecEvalExprSwitchContext(ExecPrepareExpr((Expr *) call, estate),
-									 GetPerTupleExprContext(estate), &result->isnull);
+	value = ExecEvalExprSwitchContext(ExecPrepareExpr((Expr *) e, estate),
+									  GetPerTupleExprContext(estate), &result->isnull);
+	getTypeOutputInfo(exprType(e), &output, &is_varlena);
 	if (!result->isnull)
-		result->val.sval = *makeString(psprintf(INT64_FORMAT, DatumGetInt64(size)));
+		result->val.sval = *makeString(OidOutputFunctionCall(output, value));
 	FreeExecutorState(estate);
-	result->location = named->location;
-	*named = *makeFuncCall(SystemFuncName("int8"), list_make1(result), COERCE_EXPLICIT_CALL,
-						   named->location);
+	cast->arg = (Node *) result;
+	cast->typeName = makeTypeNameFromOid(exprType(e), exprTypmod(e));
+	cast->location = result->location = exprLocation(e);
+	return (Node *) cast;
 }
 
 PlannedStmt *
 bifang_replace_arguments(PlannedStmt *stmt, const char *text)
 {
-	if (calls_in_arguments(stmt) == NIL && named_calls(stmt) == NIL)
+	ListCell *argument;
+
+	if (calls_in_arguments(stmt) == NIL &&
+		!names_size((Node *) arguments_of_execute(stmt->utilityStmt), NULL))
 		return stmt;
 	stmt = copyObjectImpl(stmt);
 	replace_calls(calls_in_arguments(stmt));
-	bifang_foreach (FuncCall, call, named_calls(stmt))
-		compute_size(call, text);
+	foreach (argument, arguments_of_execute(stmt->utilityStmt))
+		if (names_size(lfirst(argument), NULL))
+			lfirst(argument) = compute_argument(lfirst(argument), text);
 	return stmt;
 }
