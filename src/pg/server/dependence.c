@@ -173,7 +173,8 @@ note_function(Oid function, void *arg)
 	found->is_volatile |= volatility == PROVOLATILE_VOLATILE;
 	found->has_effects |= volatility == PROVOLATILE_VOLATILE &&
 						  (function != BIFANG_F_RANDOM || !bifang_vector_random);
-	found->reads_settings |= volatility == PROVOLATILE_STABLE;
+	found->reads_settings |= volatility == PROVOLATILE_STABLE && function != F_NOW &&
+							 function != F_TRANSACTION_TIMESTAMP;
 	found->reads_unknown_settings |=
 		volatility == PROVOLATILE_STABLE && function >= FirstNormalObjectId;
 	found->sets_settings |= function == F_SET_CONFIG;
@@ -257,7 +258,8 @@ walk(Node *node, Walk *w)
 		w->found.params = bms_add_member(w->found.params, ((const Param *) node)->paramid);
 	w->found.is_volatile |= IsA(node, NextValueExpr);
 	w->found.has_effects |= IsA(node, NextValueExpr);
-	w->found.reads_settings |= IsA(node, SQLValueFunction);
+	w->found.reads_settings |= IsA(node, SQLValueFunction) &&
+							   ((const SQLValueFunction *) node)->op != SVFOP_CURRENT_TIMESTAMP;
 	w->found.wants_guard |= bifang_is_often_guarded(node);
 	if (!is_immutable_concat(node))
 		(void) check_functions_in_node(node, note_function, &w->found);

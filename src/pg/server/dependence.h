@@ -23,7 +23,7 @@ typedef struct BifangDependence
 	bool rehashes; /* there is a hashed subquery with parameters */
 	/* An expression can fail for ordinary values (bifang_is_often_guarded). */
 	bool wants_guard;
-	bool reads_settings;		 /* a stable function is called */
+	bool reads_settings;		 /* a stable function other than now() is called */
 	List *named_settings;		 /* String nodes: the constant names that current_setting() gets */
 	bool reads_unknown_settings; /* it gets another name, or a user's stable function is called */
 	bool sets_settings;			 /* set_config() is called */

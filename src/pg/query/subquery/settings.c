@@ -15,6 +15,7 @@
 
 #include "lib/ilist.h"
 #include "nodes/makefuncs.h"
+#include "rewrite/rewriteManip.h"
 #include "utils/guc.h"
 
 #include "pg/server/cursor.h"
@@ -24,6 +25,10 @@
 
 #define KNOWN_NAME "settings of joins"
 #define UNKNOWN_NAME "unknown settings of joins"
+
+/* What the server's stable functions read, apart from bifang_printing_settings. */
+static const char *const session_settings[] = {"role", "session_authorization", "search_path",
+											   "default_text_search_config"};
 
 /* An open cursor whose joins read settings. It lives in the memory of its run. */
 typedef struct Watch
@@ -49,7 +54,8 @@ add_sublinks(Node *node, BifangDependence *found)
 }
 
 /* A grouping may read all its input before its first row. The FROM and WHERE of a query count
- * beside its subqueries, because a join copies them to find the keys that it needs. */
+ * beside its subqueries, because a join copies them to find the keys that it needs. It copies no
+ * condition whose settings are unknown. */
 static bool
 add_late_work(Node *node, BifangDependence *found)
 {
@@ -62,7 +68,13 @@ add_late_work(Node *node, BifangDependence *found)
 	if (q->hasSubLinks || bifang_has_lateral_subquery(q))
 	{
 		Query rows = *q;
+		List *conditions = NIL;
 
+		bifang_foreach (Node, clause, bifang_conjuncts(q->jointree->quals, NIL))
+			if (checkExprHasSubLink(clause) ||
+				!bifang_expression_dependence(NULL, clause).reads_unknown_settings)
+				conditions = lappend(conditions, clause);
+		rows.jointree = makeFromExpr(q->jointree->fromlist, (Node *) conditions);
 		rows.targetList = rows.returningList = NIL;
 		bifang_dependence_add(found, bifang_expression_dependence(NULL, &rows));
 		(void) add_sublinks((Node *) q->targetList, found);
@@ -104,6 +116,8 @@ bifang_note_joined_settings(PlannedStmt *stmt, BifangDependence late)
 		return;
 	for (const char *const *name = bifang_printing_settings; *name != NULL; name++)
 		names = lappend(names, makeString(pstrdup(*name)));
+	for (size_t i = 0; i < lengthof(session_settings); i++)
+		names = lappend(names, makeString(pstrdup(session_settings[i])));
 	rte = makeNode(RangeTblEntry);
 	rte->rtekind = RTE_RESULT;
 	rte->eref = makeAlias(late.reads_unknown_settings ? UNKNOWN_NAME : KNOWN_NAME, names);

@@ -231,6 +231,7 @@ conditions_of_table(const Query *q, int rtindex, JoinType type)
 	bifang_foreach (Node, clause, bifang_conjuncts(q->jointree->quals, NIL))
 		if (is_tested_early(clause, type) && !bifang_may_vary(clause, NULL) &&
 			!bifang_may_fail(clause, NULL) &&
+			!bifang_expression_dependence(NULL, clause).reads_unknown_settings &&
 			bms_equal(pull_varnos(NULL, clause), bms_make_singleton(rtindex)))
 			found = lappend(found, copyObjectImpl(clause));
 	return found;
