@@ -360,8 +360,9 @@ bifang_feed_check_snapshot(const BifangOptions *feed, const BifangFeedPast *past
 			 errmsg("cannot read \"%s\": a snapshot of its source is not complete",
 					get_rel_name(bifang_feed_target_oid(feed))),
 			 errdetail("The snapshot's last row has not come from topic \"%s\" yet.", feed->topic),
-			 errhint("Try again later. If the snapshot was given up, take another one, or call "
-					 "bifang.ingest() and bifang.acknowledge() to accept the rows.")));
+			 errhint(
+				 "Try again later. If the snapshot was given up, take another one. If it has only "
+				 "one row, call bifang.ingest() and bifang.acknowledge() to accept that.")));
 }
 
 /* ---- expired rows ---- */

@@ -76,6 +76,13 @@ time_ns(const BfEventOrder *order)
 	return BF_MIN(BF_MAX(order->timestamp_ms, 0), INT64_MAX / NS_PER_MS) * NS_PER_MS;
 }
 
+bool
+bf_snapshot_has_ended(const BfIngestSnapshot *s, const BfEvent *row)
+{
+	return (row->snapshot == BF_SNAPSHOT_MIDDLE || row->snapshot == BF_SNAPSHOT_LAST) &&
+		   row->order.event_ns >= 0 && row->order.event_ns <= s->end_ns && s->row_ns <= s->end_ns;
+}
+
 /* A tombstone has no time of the connector's, and only repeats a delete. */
 void
 bf_snapshot_note(BfSnapshotPass *p, int32_t partition, bool are_in_order, const BfEvent *change)
@@ -86,8 +93,13 @@ bf_snapshot_note(BfSnapshotPass *p, int32_t partition, bool are_in_order, const 
 
 	if (change->key_bytes > 0 && change->kind != BF_EVENT_TRUNCATE)
 		return;
+	if (bf_snapshot_has_ended(s, change) &&
+		(are_in_order || (change->snapshot == BF_SNAPSHOT_LAST && ns == s->end_ns)))
+		return;
 	if (are_in_order && ns <= newest && newest < INT64_MAX)
 		ns = newest + 1;
+	if (change->snapshot == BF_SNAPSHOT_FIRST)
+		s->first_ns = BF_MAX(s->first_ns, ns);
 	if (change->snapshot == BF_SNAPSHOT_NONE)
 	{
 		s->change_ns = BF_MAX(s->change_ns, ns);

@@ -52,6 +52,9 @@ typedef struct BfSnapshotPass
 	BfEvent end; /* the event of now.end_ns, if this pass has read it */
 } BfSnapshotPass;
 
+/* True for a row of a snapshot whose last row was read: it is late, or a producer has repeated it.
+ */
+extern bool bf_snapshot_has_ended(const BfIngestSnapshot *s, const BfEvent *row);
 /* If the topic has one partition, the events `are_in_order` whatever their times say. */
 extern void
 bf_snapshot_note(BfSnapshotPass *p, int32_t partition, bool are_in_order, const BfEvent *change);

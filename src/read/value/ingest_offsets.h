@@ -8,7 +8,7 @@
  * (event.h has the reasons):
  *
  *   truncated@<partition>:<timestamp>:<lsn>:<event time>   the last truncate among partitions
- *   snapshot@<row>:<end>:<change>                          the times of BfIngestSnapshot
+ *   snapshot@<first>:<row>:<end>:<change>                  the times of BfIngestSnapshot
  *   keys@<partition>:<excess>:<hash>:<hash>...             for each partition with doubted keys
  *   last@<letters>                                         each partition's BfEventLast, or -
  *   expired@<time>:<rule>                                  what the table's retention has deleted
@@ -29,19 +29,21 @@ typedef struct BfIngestTruncate
 	BfEventOrder order;
 } BfIngestTruncate;
 
-/* The times of the latest change events of three kinds, in nanoseconds; 0: there was none. */
+/* The times of the latest change events of four kinds, in nanoseconds; 0: there was none. */
 typedef struct BfIngestSnapshot
 {
+	int64_t first_ns;  /* a snapshot's first row, until the owner accepts the snapshot as it is */
 	int64_t row_ns;	   /* a row of a snapshot that is not its last */
 	int64_t end_ns;	   /* a snapshot's last row */
 	int64_t change_ns; /* any other event */
 } BfIngestSnapshot;
 
-/* Is the topic's newest event a row of a snapshot that goes on? */
+/* Does a snapshot lack its last row? Debezium marks the only row of its first table as the first
+ * and not as the last, so one row passes if it has replaced no earlier snapshot. */
 static inline bool
 bf_ingest_snapshot_is_open(const BfIngestSnapshot *s)
 {
-	return s->row_ns > s->end_ns && s->row_ns > s->change_ns;
+	return s->first_ns > s->end_ns && (s->end_ns > 0 || s->row_ns > s->first_ns);
 }
 
 /* What the ingested records mean for those that follow. */

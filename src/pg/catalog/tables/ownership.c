@@ -416,6 +416,20 @@ bifang_is_second_name(const BifangOptions *o, BifangLakeTable *row)
 		   bifang_find_named(o, row) && !bifang_is_writer(o->relid, row);
 }
 
+Oid
+bifang_writer_behind(Oid relid)
+{
+	BifangLakeTable row;
+	BifangOptions o;
+	Oid writer;
+
+	if (!bifang_binding_options(relid, &o) || !bifang_options_show_present(&o) ||
+		!bifang_find_named(&o, &row))
+		return InvalidOid;
+	writer = bifang_lake_writer(&row);
+	return writer != relid ? writer : InvalidOid;
+}
+
 bool
 bifang_may_read_lake(const BifangOptions *o, const BifangLakeTable *row)
 {

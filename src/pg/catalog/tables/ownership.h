@@ -48,6 +48,9 @@ extern bool bifang_is_writer(Oid relid, const BifangLakeTable *row);
  */
 extern bool bifang_is_second_name(const BifangOptions *o, BifangLakeTable *row);
 
+/* Returns the writer whose present rows a second name shows; InvalidOid for any other relation. */
+extern Oid bifang_writer_behind(Oid relid);
+
 /* True if the role has the privileges of the lake table's owner. */
 extern bool bifang_lake_is_owned_by(const BifangLakeTable *row, Oid role);
 /* Raises 42501 if it has not. */

@@ -253,13 +253,18 @@ end_snapshots(Pass *p)
 		begin_snapshot(p, s->end_partition, &s->end);
 }
 
-/* A first row that its last row has overtaken moves the snapshot's truncate back. */
+/* A first row that its last row has overtaken moves the snapshot's truncate back. A snapshot's row
+ * of the same millisecond as the first one follows it, whichever the brokers got first. */
 static bool
 is_truncated(const Pass *p, const Change *c)
 {
 	const BifangFeedPast *past = &p->e->past;
 
 	if (c->event.snapshot == BF_SNAPSHOT_FIRST && !p->e->rereading && bf_snapshot_had_one_row(past))
+		return false;
+	if (c->event.snapshot != BF_SNAPSHOT_NONE && c->partition != past->truncate.partition &&
+		c->event.order.event_ns == past->snapshot.first_ns &&
+		past->truncate.order.event_ns == past->snapshot.first_ns)
 		return false;
 	return bf_event_is_truncated(&p->seen, &past->truncate, c->partition, &c->event);
 }
@@ -336,16 +341,17 @@ take_change(Pass *p)
 	const BfEventVerdict verdict =
 		bf_event_judge(bifang_feed_trust(&e->past, c.partition), e->feed->envelope, &c.event);
 	bool counts = verdict == BF_VERDICT_APPLY || verdict == BF_VERDICT_NEW_SNAPSHOT;
+	const bool is_late = bf_snapshot_has_ended(&p->snapshots.now, &c.event);
 
 	if (verdict == BF_VERDICT_BAD_TOMBSTONE && !e->rereading)
 		refuse_tombstone(e, &c);
 	e->n_changes += !e->rereading && counts && kind != BF_EVENT_OLD_KEY;
-	if (counts && !e->rereading && e->feed->envelope != BF_ENVELOPE_NONE)
+	if (counts && e->feed->envelope != BF_ENVELOPE_NONE)
 		bf_snapshot_note(&p->snapshots, c.partition, has_one_partition(p), &c.event);
 	counts = counts && !is_truncated(p, &c);
 	if (counts && kind == BF_EVENT_TRUNCATE && !p->reaches_back)
 		take_truncate(p, c.partition, c.event.order, c.event.entry);
-	if (counts && c.event.snapshot != BF_SNAPSHOT_NONE && !p->reaches_back)
+	if (counts && c.event.snapshot != BF_SNAPSHOT_NONE && !is_late && !p->reaches_back)
 		take_snapshot(p, &c, verdict);
 	if (counts && bf_event_has_key(kind) && !p->met_truncate)
 		apply_change(p, &c);
@@ -409,11 +415,12 @@ new_slot(const BifangEvents *e)
 static void
 read_again(Pass *p, const BifangFeedPast *marked)
 {
-	const BifangFeedTruncate truncate = p->e->past.truncate;
+	const BifangFeedPast first_pass = p->e->past;
 
 	p->e->past = bifang_feed_past_copy(marked);
-	p->e->past.truncate = truncate;
-	p->e->past.snapshot = p->snapshots.now;
+	p->e->past.truncate = first_pass.truncate;
+	p->e->past.snapshot = first_pass.snapshot;
+	p->snapshots = (BfSnapshotPass){marked->snapshot, marked->snapshot};
 	p->e->rereading = true;
 	read_pass(p);
 	p->e->rereading = false;

@@ -13,6 +13,7 @@
 #include "utils/snapmgr.h"
 #include "utils/syscache.h"
 
+#include "pg/catalog/tables/ownership.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/dml/constraints/unchecked.h"
 #include "pg/ingest/hooks.h"
@@ -53,11 +54,8 @@ may_replace_rows(Oid relid)
 static void
 check_table(Oid relid, Snapshot snap)
 {
-	BifangScratch scratch;
-
 	if (!may_replace_rows(relid))
 		return;
-	scratch = bifang_scratch_begin("bifang feed states");
 	bifang_foreach (const BifangOptions, feed, bifang_feeds_of(relid, true))
 	{
 		BifangFeedMark mark;
@@ -65,7 +63,14 @@ check_table(Oid relid, Snapshot snap)
 		if (feed->snapshots == BF_SNAPSHOTS_REPLACE && bifang_feed_mark(feed, snap, &mark))
 			bifang_feed_check_snapshot(feed, &mark.past);
 	}
-	bifang_scratch_end(scratch);
+}
+
+/* Every second name is, which spares other tables the look-up of a writer. */
+static bool
+is_read_only(Oid relid)
+{
+	return get_rel_relkind(relid) == RELKIND_FOREIGN_TABLE &&
+		   bifang_table_option(relid, "read_only") != NULL;
 }
 
 /* The ingest and the retention must be able to write. A dump has the mark, so its table fails in
@@ -75,12 +80,25 @@ bifang_feeds_check_statement(const PlannedStmt *stmt, Snapshot snap)
 {
 	const AclMode writes =
 		stmt->commandType != CMD_SELECT ? ACL_INSERT | ACL_UPDATE | ACL_DELETE : ACL_NO_RIGHTS;
+	BifangScratch scratch;
+	bool has_foreign = false;
 
-	if (bifang_reads_unchecked_rows() || bifang_is_dumping())
+	bifang_foreach (const RangeTblEntry, rte, stmt->rtable)
+		has_foreign |= rte->rtekind == RTE_RELATION && rte->relkind == RELKIND_FOREIGN_TABLE;
+	if (!has_foreign || bifang_reads_unchecked_rows() || bifang_is_dumping())
 		return;
+	scratch = bifang_scratch_begin("bifang feed states");
 	bifang_foreach (const BifangNeededPrivileges, p, bifang_needed_privileges(stmt))
-		if (!p->inh && (p->requiredPerms & ACL_SELECT) != 0 && (p->requiredPerms & writes) == 0)
-			check_table(p->relid, snap);
+	{
+		Oid writer;
+
+		if ((p->requiredPerms & ACL_SELECT) == 0 || (p->requiredPerms & writes) != 0)
+			continue;
+		writer = is_read_only(p->relid) ? bifang_writer_behind(p->relid) : InvalidOid;
+		if (OidIsValid(writer) || !p->inh)
+			check_table(OidIsValid(writer) ? writer : p->relid, snap);
+	}
+	bifang_scratch_end(scratch);
 }
 
 void

@@ -254,7 +254,7 @@ bifang_feeds_accept_marks(int64 table_id)
 		BfIngestSnapshot *snapshot = &mark.past.snapshot;
 
 		if (bf_ingest_snapshot_is_open(snapshot))
-			snapshot->change_ns = snapshot->row_ns;
+			snapshot->first_ns = 0;
 		else if (!mark.past.is_outdated && mark.past.n_skipped < BIFANG_SKIPPED_ALERT)
 			continue;
 		mark.past.is_outdated = false;

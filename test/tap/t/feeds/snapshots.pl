@@ -42,15 +42,33 @@ for my $n (1, 3)
 	becomes($t, [ $snapshot->(2), $last->(6) ], '(2)(6)', 'so does a snapshot that starts again');
 	send_to($t, $snapshot->(1, 2));
 	sql($ingest);
-	becomes($t, [ $seen->('c', 3, 'false') ], '(1)(2)(3)', 'and a change that follows');
+	send_to($t, $seen->('c', 3, 'false'));
+	like(rows($t), $unfinished, 'a change that follows does not');
+	is(sql("$ingest; CREATE FOREIGN TABLE ${t}_second (id int) SERVER lake OPTIONS (\"table\" '$t')"), q{}, 'a second name');
+	like(rows("${t}_second"), $unfinished, '... fails too');
 	send_to($t, $snapshot->(4, 5));
-	is(sql("$ingest; SELECT bifang.acknowledge('$t')") . rows($t) . rows("ONLY $t"), '1(4)(5)(4)(5)', 'and bifang.acknowledge()');
+	is(sql("$ingest; SELECT bifang.acknowledge('$t')") . rows($t) . rows("ONLY $t"), '1(4)(5)(4)(5)', 'bifang.acknowledge() ends that');
 
 	becomes($t, [ $last->(7) ], '(4)(5)(7)', 'a last row that comes after all still belongs to its snapshot');
 	becomes($t, [ $last->(8) ], '(8)', 'a snapshot of one row replaces the rows');
 	becomes($t, [ $snapshot->(2, 1), $last->(3), $seen->('c', 4, 'false'), $last->(6), $seen->('c', 5, 'false') ], '(5)(6)', '... also behind another one');
 	is(sql("SELECT FROM bifang.seek_feed('${t}_topic', 0)") . rows($t) . sql($ingest) . rows("ONLY $t"), '(5)(6)(5)(6)', '... and after a rewind');
+
+	my @whole = ($snapshot->(1 .. 5), $last->(6));
+	becomes($t, [ @whole, $whole[5] ], '(1)(2)(3)(4)(5)(6)', "a producer's repeat of the last row is no new snapshot");
+	becomes($t, [ @whole[ 2, 5 ] ], '(1)(2)(3)(4)(5)(6)', '... nor is that of a batch');
+
+	fed("unmarked$n", $n, 'id int', 'id', q{, value 'json', envelope 'debezium', snapshots 'replace'});
+	becomes("unmarked$n", [ map { $seen->('r', $_, 'true') } 1, 2 ], '(1)(2)', 'a connector that marks no first row marks no last one either');
+	fed("lone$n", $n, 'id int', 'id', q{, value 'json', envelope 'debezium', snapshots 'replace'});
+	becomes("lone$n", [ $snapshot->(1) ], '(1)', "the only row of a connector's first table is marked as first");
 	next if $n == 1;
+
+	$clock++;
+	my @tied = map { $clock--; $seen->('r', @{$_}) } [ 1, 'first' ], [ 2, 'true' ], [ 3, 'last' ];
+	send_to($t, $tied[2]);
+	sql($ingest);
+	becomes($t, [ @tied[ 0, 1 ] ], '(1)(2)(3)', 'a last row may overtake the others of its millisecond');
 
 	my @late = $snapshot->(1, 2);
 	send_to($t, $last->(3));
