@@ -18,7 +18,8 @@ typedef enum BifangSetLock
 	BIFANG_SET_FOLLOWER, /* held by the background worker that applies the changes */
 	/* held to create a new slot, which waits for the transaction of a background table copy */
 	BIFANG_SET_RENEWAL,
-	BIFANG_SET_TURN /* held to move single mirrors together; its id is InvalidOid */
+	BIFANG_SET_TURN,   /* held to move single mirrors together; its id is InvalidOid */
+	BIFANG_SET_AWAITED /* held by a query that waits for a single mirror to reach this set */
 } BifangSetLock;
 
 /*

@@ -416,6 +416,13 @@ bifang_alerts_forget_ended(BifangMirror *m)
 	m->is_changed |= list_length(m->acknowledged) != before;
 }
 
+void
+bifang_alerts_forget_other_sets(BifangMirror *m)
+{
+	m->acknowledged = list_delete(m->acknowledged, makeString(OTHER_SETS));
+	m->is_changed = true;
+}
+
 /* A set's position always differs from those of other sets, so consent to that lasts. Consent to
  * another cause does not cover it. */
 int

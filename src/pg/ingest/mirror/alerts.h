@@ -34,6 +34,8 @@ extern bool bifang_other_sets_are_acknowledged(const BifangMirror *m);
 extern void bifang_alerts_note_renames(BifangMirror *m, const BfSourceShape *now);
 /* Forgets the acknowledgements whose causes have ended, so that these raise an alert again. */
 extern void bifang_alerts_forget_ended(BifangMirror *m);
+/* Takes back the consent to joins with the mirrors of other sets. */
+extern void bifang_alerts_forget_other_sets(BifangMirror *m);
 /* Acknowledges the present causes, and returns the number of new ones. */
 extern int bifang_alerts_acknowledge(BifangMirror *m);
 

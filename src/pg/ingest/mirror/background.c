@@ -10,6 +10,7 @@
 #include "pg/ingest/capture/ownership.h"
 #include "pg/ingest/capture/registry.h"
 #include "pg/ingest/mirror/run.h"
+#include "pg/ingest/mirror/single_runs.h"
 
 #define ROUND_MS 500 /* from the start of one round to the next */
 #define ROUND_CHANGES 1000000
@@ -60,6 +61,16 @@ confirm(void *arg)
 	const BifangFollower *f = arg;
 
 	bifang_upstream_confirm(f->run.upstream, f->stored);
+}
+
+static void
+bring_singles(void *arg)
+{
+	const BifangFollower *f = arg;
+	const BifangMirrorSet *set = bifang_set_of_schema(f->schema);
+
+	if (set != NULL && bifang_set_is_local(set))
+		bifang_singles_catch_up(set);
 }
 
 /* The slot keeps ever more WAL while rounds fail, so its figures are stored with the error. */
@@ -114,6 +125,8 @@ do_round(BifangFollower *f)
 	f->copies_itself = f->error == NULL && f->run.wants_copier && !f->start_copier(f->schema);
 	if (f->error == NULL)
 	{
+		if (bifang_set_is_locked(f->schema, BIFANG_SET_AWAITED))
+			(void) f->transaction(bring_singles, f, "bifang: move the single mirrors");
 		f->failures = 0;
 		return f->run.has_more
 				   ? 0

@@ -196,8 +196,8 @@ note_new_rows(const Following *f)
 {
 	BifangMirror *m = f->mirror;
 	const BifangUpstream *u = f->run->upstream;
-	const bool is_reshaped =
-		m->has.copied_under != NIL || !equal(m->leaves, bifang_shape_leaf_oids(f->plan->shape));
+	const bool is_reshaped = m->has.copied_under != NIL || !equal(m->has.fields, f->plan->fields) ||
+							 !equal(m->leaves, bifang_shape_leaf_oids(f->plan->shape));
 
 	if (!is_reshaped && f->replay.n_changes == 0)
 		return;

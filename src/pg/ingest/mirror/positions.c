@@ -8,11 +8,13 @@
  * Two sets move in transactions of their own, so a snapshot nearly always finds one of them behind.
  * A later round of that set which leaves the mirror's rows alone extends the range, also for the
  * earlier snapshot. A statement therefore waits for the follower's next round before it gives up.
+ * Single mirrors have no follower, so it asks that of the schema which is ahead to move them.
  */
 #include "pg/ingest/mirror/positions.h"
 
 #include "access/xact.h"
 #include "access/xlog.h"
+#include "lib/ilist.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
@@ -20,6 +22,7 @@
 #include "pg/ingest/capture/locks.h"
 #include "pg/ingest/capture/registry.h"
 #include "pg/ingest/capture/singles.h"
+#include "pg/ingest/hooks.h"
 #include "pg/ingest/mirror/alerts.h"
 #include "pg/server/lists.h"
 #include "pg/server/sql.h"
@@ -54,13 +57,15 @@ refuse(const BifangMirror *m, const BifangMirror *other)
 {
 	const Oid to_accept = is_single(m) && !is_single(other) ? other->target : m->target;
 
-	ereport(ERROR, (errcode(bifang_mirror_has_ended(m) ? ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE
-													   : ERRCODE_T_R_SERIALIZATION_FAILURE),
-					errmsg("mirror \"%s\" is behind mirror \"%s\"", get_rel_name(m->target),
-						   get_rel_name(other->target)),
-					errdetail("Queries could see a transaction's changes in only one of them."),
-					errhint("%s To accept that, call bifang.acknowledge(%s).", remedy(m),
-							quote_literal_cstr(bifang_qualified_name(to_accept)))));
+	ereport(ERROR,
+			(errcode(bifang_mirror_has_ended(m) ? ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE
+												: ERRCODE_T_R_SERIALIZATION_FAILURE),
+			 errmsg("mirror %s is behind mirror %s", bifang_qualified_name(m->target),
+					bifang_qualified_name(other->target)),
+			 errdetail("Queries could see a transaction's changes in only one of them."),
+			 errhint("%s To accept such joins, as of tables that are always being written, call "
+					 "bifang.acknowledge(%s).",
+					 remedy(m), quote_literal_cstr(bifang_qualified_name(to_accept)))));
 }
 
 /* ---- the mirrors of one schema, or single ones ---- */
@@ -102,20 +107,32 @@ unchanged_until(const BifangMirror *m)
 	return set_among(sets, now).applied_lsn;
 }
 
-/* A standby cannot tell whether the primary has a follower. */
+/* A standby cannot tell whether the primary has a follower, or ask it to move a single mirror. */
 static bool
-stays_unchanged_until(const BifangMirror *m, XLogRecPtr lsn, int *waited_ms)
+may_move_soon(const BifangMirror *m, const BifangMirror *other)
 {
-	for (;; *waited_ms += LOOK_MS)
-	{
-		const XLogRecPtr until = unchanged_until(m);
+	if (RecoveryInProgress())
+		return !is_single(m);
+	return bifang_set_is_locked(is_single(m) ? other->schema : m->schema, BIFANG_SET_FOLLOWER);
+}
 
-		if (until >= lsn || until == InvalidXLogRecPtr || is_single(m) ||
-			*waited_ms >= PATIENCE_MS ||
-			!(RecoveryInProgress() || bifang_set_is_locked(m->schema, BIFANG_SET_FOLLOWER)))
-			return until >= lsn;
+static bool
+stays_unchanged(const BifangMirror *m, const BifangMirror *other, int *waited_ms)
+{
+	bool has_asked = false;
+	XLogRecPtr until;
+
+	while ((until = unchanged_until(m)) != InvalidXLogRecPtr && until < other->changed_lsn &&
+		   *waited_ms < PATIENCE_MS && may_move_soon(m, other))
+	{
+		if (is_single(m) && !has_asked)
+			has_asked = bifang_set_lock(other->schema, BIFANG_SET_AWAITED, false);
 		bifang_mirror_pause(LOOK_MS);
+		*waited_ms += LOOK_MS;
 	}
+	if (has_asked)
+		bifang_set_unlock(other->schema, BIFANG_SET_AWAITED);
+	return until >= other->changed_lsn;
 }
 
 /* A check of the pairs of some mirrors. */
@@ -138,8 +155,7 @@ is_behind_other_set(Check *c, const BifangMirror *m, const BifangMirror *other)
 		bifang_other_sets_are_acknowledged(m) || bifang_other_sets_are_acknowledged(other))
 		return false;
 	return m->state != BIFANG_MIRROR_FOLLOWING ||
-		   (other->changed_lsn > set.applied_lsn &&
-			!stays_unchanged_until(m, other->changed_lsn, &c->waited_ms));
+		   (other->changed_lsn > set.applied_lsn && !stays_unchanged(m, other, &c->waited_ms));
 }
 
 static void
@@ -152,45 +168,95 @@ check_pair(Check *c, const BifangMirror *m, const BifangMirror *other)
 		refuse(m, other);
 }
 
-/* ---- transactions with one snapshot ---- */
+/* ---- queries with one snapshot ---- */
 
-/* The foreign tables of the mirrors that the transaction has read, in TopTransactionContext. */
-static List *read_before = NIL;
-
-static void
-forget_reads(void *arg)
+/* The mirrors that were read under one snapshot. It lives as long as the outermost query with that
+ * snapshot, or as a transaction that has only one. */
+typedef struct Reads
 {
-	read_before = NIL;
+	dlist_node link;
+	Snapshot snap; /* NULL: the transaction's */
+	List *targets;
+	MemoryContextCallback at_end;
+} Reads;
+
+static dlist_head open_reads = DLIST_STATIC_INIT(open_reads);
+
+/* The queries of a stable function get the very snapshot of their caller. */
+static Reads *
+find_reads(const QueryDesc *query)
+{
+	dlist_iter it;
+
+	dlist_foreach(it, &open_reads)
+	{
+		Reads *reads = dlist_container(Reads, link, it.cur);
+
+		if (reads->snap == (IsolationUsesXactSnapshot() ? NULL : query->snapshot))
+			return reads;
+	}
+	return NULL;
 }
 
 static void
-note_reads(const List *mirrors)
+end_reads(void *reads)
 {
-	static MemoryContextCallback at_end = {forget_reads};
-	const MemoryContext caller = MemoryContextSwitchTo(TopTransactionContext);
+	dlist_delete(&((Reads *) reads)->link);
+}
 
-	if (read_before == NIL)
-		MemoryContextRegisterResetCallback(TopTransactionContext, &at_end);
-	bifang_foreach (const BifangMirror, m, mirrors)
-		read_before = list_append_unique_oid(read_before, m->target);
-	MemoryContextSwitchTo(caller);
+static Reads *
+begin_reads(MemoryContext cxt, Snapshot snap)
+{
+	Reads *reads = MemoryContextAlloc(cxt, sizeof *reads);
+
+	*reads = (Reads){.snap = snap, .at_end = {end_reads, reads}};
+	MemoryContextRegisterResetCallback(cxt, &reads->at_end);
+	dlist_push_head(&open_reads, &reads->link);
+	return reads;
+}
+
+/* A plan without invalItems calls no function of a user. */
+MemoryContext
+bifang_mirrors_begin_statement(const QueryDesc *query)
+{
+	MemoryContext cxt;
+
+	if (query->plannedstmt->invalItems == NIL || IsolationUsesXactSnapshot() ||
+		find_reads(query) != NULL)
+		return NULL;
+	cxt = AllocSetContextCreate(CurTransactionContext, "bifang mirror reads", ALLOCSET_SMALL_SIZES);
+	(void) begin_reads(cxt, query->snapshot);
+	return cxt;
+}
+
+static Reads *
+reads_of(const QueryDesc *query)
+{
+	Reads *reads = find_reads(query);
+
+	if (reads != NULL)
+		return reads;
+	return IsolationUsesXactSnapshot() ? begin_reads(TopTransactionContext, NULL)
+									   : begin_reads(query->estate->es_query_cxt, query->snapshot);
 }
 
 /* Mirrors that were all read before have passed the check together. */
 void
-bifang_positions_check(List *mirrors, Snapshot snap)
+bifang_positions_check(const QueryDesc *query, List *mirrors)
 {
-	Check c = {snap};
+	Reads *reads = reads_of(query);
+	Check c = {query->snapshot};
 	List *all = list_copy(mirrors);
 	bool has_new = false;
+	MemoryContext caller;
 
 	bifang_foreach (const BifangMirror, m, mirrors)
-		has_new |= !list_member_oid(read_before, m->target);
+		has_new |= !list_member_oid(reads->targets, m->target);
 	if (!has_new)
 		return;
-	bifang_foreach_oid (target, read_before)
+	bifang_foreach_oid (target, reads->targets)
 	{
-		BifangMirror *m = bifang_mirror_seen(target, snap);
+		BifangMirror *m = bifang_mirror_seen(target, c.snap);
 
 		if (m != NULL)
 			all = lappend(all, m);
@@ -201,8 +267,10 @@ bifang_positions_check(List *mirrors, Snapshot snap)
 			check_pair(&c, m, other);
 			check_pair(&c, other, m);
 		}
-	if (IsolationUsesXactSnapshot())
-		note_reads(mirrors);
+	caller = MemoryContextSwitchTo(GetMemoryChunkContext(reads));
+	bifang_foreach (const BifangMirror, m, mirrors)
+		reads->targets = list_append_unique_oid(reads->targets, m->target);
+	MemoryContextSwitchTo(caller);
 }
 
 /* ---- followers ---- */

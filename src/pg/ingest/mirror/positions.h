@@ -6,15 +6,15 @@
 
 #include "postgres.h"
 
-#include "utils/snapshot.h"
+#include "executor/execdesc.h"
 
 #include "pg/ingest/capture/set.h"
 
 /*
- * Raises unless a statement may read these mirrors (BifangMirror *, as `snap` sees them) together,
- * and together with the earlier ones of a transaction that has only one snapshot.
+ * Raises unless a query that has started may read these mirrors (BifangMirror *, as its snapshot
+ * sees them) together, and together with those that other queries have read under that snapshot.
  */
-extern void bifang_positions_check(List *mirrors, Snapshot snap);
+extern void bifang_positions_check(const QueryDesc *query, List *mirrors);
 
 /* True if another set of the same source has a change after `lsn`, up to this set's position. */
 extern bool bifang_other_set_is_ahead(const BifangMirrorSet *set, XLogRecPtr lsn);

@@ -107,7 +107,6 @@ static BifangMirror *
 mirror_behind(Oid relid, Snapshot snap)
 {
 	BifangMirror *m;
-	BifangLakeTable row;
 	BifangOptions o;
 	Oid writer;
 
@@ -118,15 +117,16 @@ mirror_behind(Oid relid, Snapshot snap)
 		return m;
 	if (bifang_is_mirror(relid))
 		refuse_snapshot(relid);
-	writer = bifang_find_named(&o, &row) ? bifang_lake_writer(&row) : InvalidOid;
-	return OidIsValid(writer) && writer != relid ? bifang_mirror_seen(writer, snap) : NULL;
+	writer = bifang_writer_behind(relid);
+	return OidIsValid(writer) ? bifang_mirror_seen(writer, snap) : NULL;
 }
 
 /* ---- readers ---- */
 
 static void
-check_tables(const PlannedStmt *stmt, const List *relids, Snapshot snap)
+check_tables(const QueryDesc *query, const PlannedStmt *stmt, const List *relids)
 {
+	Snapshot snap = query->snapshot;
 	List *mirrors = NIL;
 
 	bifang_foreach_oid (relid, relids)
@@ -141,12 +141,13 @@ check_tables(const PlannedStmt *stmt, const List *relids, Snapshot snap)
 		if (m != NULL)
 			mirrors = lappend(mirrors, m);
 	}
-	bifang_positions_check(mirrors, snap);
+	if (mirrors != NIL)
+		bifang_positions_check(query, mirrors);
 }
 
 /* A backup must not fail. It has the recorded states too, so its mirrors fail in the same way. */
 void
-bifang_mirrors_check_statement(const PlannedStmt *stmt, Snapshot snap)
+bifang_mirrors_check_statement(const QueryDesc *query, const PlannedStmt *stmt)
 {
 	BifangScratch scratch;
 	List *relids = NIL;
@@ -160,7 +161,7 @@ bifang_mirrors_check_statement(const PlannedStmt *stmt, Snapshot snap)
 	scratch = bifang_scratch_begin("bifang mirror states");
 	list_sort(relids, list_oid_cmp);
 	list_deduplicate_oid(relids);
-	check_tables(stmt, relids, snap);
+	check_tables(query, stmt, relids);
 	bifang_scratch_end(scratch);
 	list_free(relids);
 }

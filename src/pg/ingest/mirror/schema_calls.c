@@ -6,6 +6,7 @@
  * slot, so the call neither waits for the source's transactions nor leaves anything after a
  * rollback.
  */
+#include "pg/ingest/mirror/alerts.h"
 #include "pg/ingest/mirror/internal.h"
 
 #include "access/xact.h"
@@ -411,6 +412,8 @@ bifang_set_ingest(Oid schema, Oid target, int64 at_most, bool reload)
 	(void) bifang_set_lock(schema, BIFANG_SET_STREAM, true);
 	r.set = existing_set(schema);
 	m = bifang_set_mirror(r.set, target);
+	if (m != NULL && reload)
+		bifang_alerts_forget_other_sets(m);
 	if (m != NULL && (reload ? bifang_mirror_takes_changes(m)
 							 : m->state == BIFANG_MIRROR_COPYING &&
 								   bifang_set_lock(schema, BIFANG_SET_COPY, false)))

@@ -246,3 +246,17 @@ bifang_single_load(BifangMirrorSet *set, bool renews_slot, int64 table_id)
 	bifang_progress_end();
 	return r.rows;
 }
+
+void
+bifang_singles_catch_up(const BifangMirrorSet *leader)
+{
+	const BifangMirrorSet *moved = NULL;
+
+	if (!bifang_set_lock(InvalidOid, BIFANG_SET_TURN, false))
+		return;
+	bifang_foreach (const BifangMirrorSet, set, positioned_singles())
+		if (set->applied_lsn < leader->applied_lsn && bring_along(mirror_of(set), leader))
+			moved = set;
+	if (moved != NULL)
+		move_siblings(moved);
+}

@@ -39,16 +39,23 @@ sub two_schemas
 	my ($kind) = @_;
 	my $apart = 'SELECT n FROM copy.a; SELECT n FROM bank_copy.b';
 
+	sql(q{CREATE FUNCTION of_a() RETURNS int STABLE LANGUAGE sql AS 'SELECT n FROM copy.a'; CREATE FUNCTION of_b() RETURNS int STABLE LANGUAGE plpgsql AS 'BEGIN RETURN (SELECT n FROM bank_copy.b); END';
+		CREATE FUNCTION of_both() RETURNS int STABLE LANGUAGE plpgsql AS 'DECLARE a int; b int; BEGIN SELECT n INTO a FROM copy.a; SELECT n INTO b FROM bank_copy.b; RETURN a + b; END'});
 	is(sql($total), 100, "$kind: two schemas are joined");
 	transfer();
 	is(sql("$total; $ingest{bank_copy} $total"), "100\n40001", 'but not while only one has a transaction');
 	is(sql("BEGIN; $apart; COMMIT"), "100\n30", 'statements with snapshots of their own answer');
 	is(sql("BEGIN ISOLATION LEVEL REPEATABLE READ; $apart; ROLLBACK; SELECT n FROM bank_copy.b"), "100\n30\n40001", 'those of one snapshot count as a join');
-	like(($lake->psql('postgres', $total))[2], qr/"a"\ is\ behind\ mirror\ "b".*HINT:.*ingest_schema\('copy'\).*acknowledge\('copy.a'\)/sx, 'the error names the ways out');
+	is(sql($_), '40001', "so do the functions of one statement: $_") for 'SELECT n + of_b() FROM copy.a', 'SELECT CASE WHEN n > 0 THEN of_b() END FROM copy.a', 'SELECT of_a() + of_b()', 'SELECT of_both()';
+	is(sql('SELECT of_a(); SELECT of_b(); DO $$ BEGIN PERFORM of_a(); PERFORM of_b(); END $$'), "100\n30", 'but not those of two');
+	like(($lake->psql('postgres', $total))[2], qr/copy.a\ is\ behind\ mirror\ bank_copy.b.*HINT:.*ingest_schema\('copy'\).*acknowledge\('copy.a'\)/sx, 'the error names the ways out');
 	is(sql("$ingest{copy} $total"), 100, 'the ingest of the other one ends the refusal');
 	transfer();
 	is(sql("$ingest{copy} $total"), '40001', 'either can be the one that is behind');
 	sql($ingest{bank_copy});
+	app('BEGIN; ALTER TABLE bank.b ADD x int DEFAULT 5; UPDATE shop.a SET n = n; COMMIT');
+	is(sql("$ingest{bank_copy} $total"), '40001', 'a new column is a change too');
+	sql($all);
 
 	# The snapshot has the later position of one schema, and the other's rows stay the same up to there.
 	app('UPDATE shop.a SET n = n + 1; UPDATE shop.a SET n = n - 1');
@@ -78,17 +85,26 @@ sub beside_single
 	is(sql("BEGIN; UPDATE shop.a SET n = n - 5; UPDATE h SET n = n + 5; COMMIT; $of_one $sum"), '40001', 'but not if it is ahead');
 	is(sql("$ingest{copy} BEGIN; UPDATE shop.a SET n = n + 5; UPDATE h SET n = n - 5; COMMIT; $ingest{copy} $sum"), '40001', 'or behind');
 	is(sql("$of_one $sum"), 10, 'until its ingest');
-	return sql(q{SELECT FROM bifang.drop_mirror('one')});
+	return sql(q{SELECT FROM bifang.ingest('one')});
 }
 
 # An idle follower stores its position only once an hour here, unless another schema is ahead.
 sub with_followers
 {
+	my ($kind) = @_;
+
 	start_worker($lake);
 	$lake->poll_query_until('postgres', q{SELECT count(*) = 2 FROM pg_stat_activity WHERE backend_type ~ '^bifang mirror'});
 	app('UPDATE shop.a SET n = 77');
 	$lake->poll_query_until('postgres', 'SELECT n = 77 FROM copy.a');
 	ok($lake->poll_query_until('postgres', "SELECT ($total) = 167"), 'the follower of an idle schema keeps up with a busy one');
+	if ($kind eq 'local')
+	{
+		$lake->poll_query_until('postgres', q{SELECT EXISTS (SELECT FROM bifang.work WHERE kind = 'ingest' AND ended_at IS NOT NULL)});
+		app('UPDATE shop.names SET n = 4');
+		$lake->poll_query_until('postgres', 'SELECT n = 4 FROM copy.names');
+		ok($lake->poll_query_until('postgres', 'SELECT m.n + o.n = 4 FROM copy.names m, one o'), 'and it moves a quiet single mirror that a join waits for');
+	}
 	stop_worker($lake);
 	return $lake->poll_query_until('postgres', q{SELECT count(*) = 0 FROM pg_stat_activity WHERE backend_type ~ '^bifang mirror'});
 }
@@ -102,7 +118,8 @@ sub acknowledged
 	transfer();
 	is(sql("$ingest{copy} $total"), 137, 'for good, and whichever is behind');
 	app('UPDATE shop.names SET n = 6');
-	return is(sql("$ingest{copy} SELECT m.n + b.n FROM copy.names m, bank_copy.b"), '40001', 'but only for that mirror');
+	is(sql("$ingest{copy} SELECT m.n + b.n FROM copy.names m, bank_copy.b"), '40001', 'but only for that mirror');
+	return is(sql("SELECT FROM bifang.reload_mirror('copy.a'); $total"), '40001', 'and only until it is reloaded');
 }
 
 for my $kind (qw(local remote))
@@ -110,7 +127,7 @@ for my $kind (qw(local remote))
 	start($kind);
 	two_schemas($kind);
 	beside_single($kind);
-	with_followers();
+	with_followers($kind);
 	acknowledged();
 	$_->quit for $here, $there;
 	$_->stop for $lake, $kind eq 'remote' ? $source : ();
