@@ -286,15 +286,27 @@ is_address(BfView text)
 	return false;
 }
 
-/* Addresses are alike, and so are codes of one length that have a digit. A name such as ICD10 has
- * more letters before its digits than its codes. */
+/* True for three or more capitals before a number, as in ICD10. */
+static bool
+is_numbered_acronym(BfView text)
+{
+	const uint32_t stem = stem_length(text);
+
+	for (uint32_t i = stem; i < text.len; i++)
+		if (!bf_ascii_digit(text.ptr[i]))
+			return false;
+	return stem >= 3 && may_be_code(text);
+}
+
+/* Addresses are alike, and so are codes of one length that have a digit. The name of a kind of code
+ * has more letters than the codes. */
 static bool
 has_same_pattern(BfView a, BfView b)
 {
 	if (is_address(a))
 		return is_address(b);
 	return a.len == b.len && stem_length(a) < a.len && stem_length(b) < b.len &&
-		   (stem_length(a) <= 2 || stem_length(a) <= stem_length(b));
+		   !(is_numbered_acronym(a) && stem_length(a) > stem_length(b));
 }
 
 /* Does a cell of the record have the pattern of all values below it? A code needs two. */

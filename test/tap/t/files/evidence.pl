@@ -134,7 +134,8 @@ has(create("name,city\nAnn,Oslo\n", q{}), [ 'NOTICE', q{header 'true'} ], 'for i
 add("Bo,Rome\nCy,Bern\n");
 has(rows(), [ 'ERROR', '"header"' ], '... which a later file needs too');
 has(create($_, q{}), [ 'ERROR', 'a header or data', '"header"' ], 'it resembles the rows in ' . s/\n/ /grx)
-  for "Ann,Oslo\nBo,Oslo\n", "u17,Oslo\nu4,Rome\n", "Ann,ann\@a.org\nBo,\nCy,cy\@mail.net\n", "Ann,https://a.org\nBo,http://b.net/x\n", "a3f9c2,Oslo\nb71e0d,Rome\n0c44aa,Bern\n";
+  for "Ann,Oslo\nBo,Oslo\n", "u17,Oslo\nu4,Rome\n", "Ann,ann\@a.org\nBo,\nCy,cy\@mail.net\n", "Ann,https://a.org\nBo,http://b.net/x\n", "a3f9c2,Oslo\nb71e0d,Rome\n0c44aa,Bern\n",
+  "abc9f2,Oslo\nb71e0d,Rome\n0c44aa,Bern\n";
 unlike(create($_, q{}), qr/ERROR/x, 'it has names in ' . s/\n/ /grx)
   for "name,email\nAnn,ann\@a.org\n", "\@id,name\n\@ann,Ann\n", "name,line1\nAnn,5 Elm\nBo,17 Oak Road\n", "name,sha1\nAnn,c3f9\n", "AB12,price\nCD34,5\nEF56,6\n",
   "ICD10,disease\nA00.1,cholera\nB20.0,HIV\n", "NUTS3,name\nDE111,Stuttgart\nFR101,Paris\n";
