@@ -8,11 +8,13 @@
 #include "nodes/makefuncs.h"
 #include "parser/parse_collate.h"
 #include "parser/parse_expr.h"
+#include "utils/guc.h"
 #include "utils/lsyscache.h"
 
 #include "pg/facade/internal.h"
 #include "pg/server/dependence.h"
 #include "pg/server/lists.h"
+#include "pg/server/sql.h"
 #include "pg/server/walkers.h"
 
 static bool
@@ -121,6 +123,7 @@ compute_argument(Node *argument, const char *text)
 	bool is_varlena;
 	Datum value;
 	Oid output;
+	int level;
 	Node *e;
 
 	parse->p_sourcetext = text;
@@ -131,8 +134,12 @@ compute_argument(Node *argument, const char *text)
 	value = ExecEvalExprSwitchContext(ExecPrepareExpr((Expr *) e, estate),
 									  GetPerTupleExprContext(estate), &result->isnull);
 	getTypeOutputInfo(exprType(e), &output, &is_varlena);
+	level = NewGUCNestLevel();
+	bifang_capture_set("DateStyle", "ISO");
+	bifang_capture_set("extra_float_digits", "1");
 	if (!result->isnull)
 		result->val.sval = *makeString(OidOutputFunctionCall(output, value));
+	AtEOXact_GUC(true, level);
 	FreeExecutorState(estate);
 	cast->arg = (Node *) result;
 	cast->typeName = makeTypeNameFromOid(exprType(e), exprTypmod(e));
@@ -140,18 +147,27 @@ compute_argument(Node *argument, const char *text)
 	return (Node *) cast;
 }
 
-PlannedStmt *
-bifang_replace_arguments(PlannedStmt *stmt, const char *text)
+/* A row has no type that a text could be cast to. */
+static void
+compute_arguments(List *arguments, const char *text)
 {
 	ListCell *argument;
 
+	foreach (argument, arguments)
+		if (IsA(lfirst(argument), RowExpr))
+			compute_arguments(lfirst_node(RowExpr, argument)->args, text);
+		else if (names_size(lfirst(argument), NULL))
+			lfirst(argument) = compute_argument(lfirst(argument), text);
+}
+
+PlannedStmt *
+bifang_replace_arguments(PlannedStmt *stmt, const char *text)
+{
 	if (calls_in_arguments(stmt) == NIL &&
 		!names_size((Node *) arguments_of_execute(stmt->utilityStmt), NULL))
 		return stmt;
 	stmt = copyObjectImpl(stmt);
 	replace_calls(calls_in_arguments(stmt));
-	foreach (argument, arguments_of_execute(stmt->utilityStmt))
-		if (names_size(lfirst(argument), NULL))
-			lfirst(argument) = compute_argument(lfirst(argument), text);
+	compute_arguments(arguments_of_execute(stmt->utilityStmt), text);
 	return stmt;
 }
