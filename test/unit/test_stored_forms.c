@@ -90,7 +90,7 @@ TEST(stored_ingest_offsets)
 
 	REQUIRE_OK(
 		bf_ingest_offsets_parse(test_arena(),
-								"some truncated@1:2:-3:4 snapshot@3:3:2:0 keys@0:1 keys@1:2 "
+								"some truncated@1:2:-3:4 snapshot@1:3:3:2:0 keys@0:1 keys@1:2 "
 								"keys@2:0:4000000000 keys@3:1 keys@9:5 schemas@7:-1 10/w/x 0/",
 								&o, &test_err));
 	EXPECT(!o.all && o.n == 2 && o.offsets[0] == 10 && strcmp(o.witnesses[0], "w/x") == 0);

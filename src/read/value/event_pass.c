@@ -98,6 +98,7 @@ bf_snapshot_note(BfSnapshotPass *p, int32_t partition, bool are_in_order, const 
 		return;
 	if (are_in_order && ns <= newest && newest < INT64_MAX)
 		ns = newest + 1;
+	s->oldest_ns = newest > 0 ? BF_MIN(s->oldest_ns, ns) : ns;
 	if (change->snapshot == BF_SNAPSHOT_FIRST)
 		s->first_ns = BF_MAX(s->first_ns, ns);
 	if (change->snapshot == BF_SNAPSHOT_NONE)

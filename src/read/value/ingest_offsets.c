@@ -41,9 +41,10 @@ append_past(BfBuffer *text, const BfIngestPast *past, BfError *err)
 								(long long) t->order.timestamp_ms, (long long) t->order.lsn,
 								(long long) t->order.event_ns));
 	if (s->row_ns > 0 || s->end_ns > 0 || s->change_ns > 0)
-		BF_TRY(bf_buffer_printf(text, err, " " SNAPSHOT "%lld:%lld:%lld:%lld",
-								(long long) s->first_ns, (long long) s->row_ns,
-								(long long) s->end_ns, (long long) s->change_ns));
+		BF_TRY(bf_buffer_printf(text, err, " " SNAPSHOT "%lld:%lld:%lld:%lld:%lld",
+								(long long) s->oldest_ns, (long long) s->first_ns,
+								(long long) s->row_ns, (long long) s->end_ns,
+								(long long) s->change_ns));
 	for (int32_t p = 0; p < past->n_trust; p++)
 	{
 		const BfEventTrust *trust = &past->trust[p];
@@ -156,6 +157,7 @@ read_word(BfArena *a, char *word, BfIngestOffsets *out, BfError *err)
 	}
 	else if (strncmp(word, SNAPSHOT, strlen(SNAPSHOT)) == 0)
 	{
+		past->snapshot.oldest_ns = next_number(&numbers);
 		past->snapshot.first_ns = next_number(&numbers);
 		past->snapshot.row_ns = next_number(&numbers);
 		past->snapshot.end_ns = next_number(&numbers);

@@ -8,7 +8,7 @@
  * (event.h has the reasons):
  *
  *   truncated@<partition>:<timestamp>:<lsn>:<event time>   the last truncate among partitions
- *   snapshot@<first>:<row>:<end>:<change>                  the times of BfIngestSnapshot
+ *   snapshot@<oldest>:<first>:<row>:<end>:<change>         the times of BfIngestSnapshot
  *   keys@<partition>:<excess>:<hash>:<hash>...             for each partition with doubted keys
  *   last@<letters>                                         each partition's BfEventLast, or -
  *   expired@<time>:<rule>                                  what the table's retention has deleted
@@ -29,9 +29,10 @@ typedef struct BfIngestTruncate
 	BfEventOrder order;
 } BfIngestTruncate;
 
-/* The times of the latest change events of four kinds, in nanoseconds; 0: there was none. */
+/* The times of the oldest change event and of the latest of each kind, in nanoseconds; 0: none. */
 typedef struct BfIngestSnapshot
 {
+	int64_t oldest_ns;
 	int64_t first_ns;  /* a snapshot's first row, until the owner accepts the snapshot as it is */
 	int64_t row_ns;	   /* a row of a snapshot that is not its last */
 	int64_t end_ns;	   /* a snapshot's last row */
@@ -39,11 +40,11 @@ typedef struct BfIngestSnapshot
 } BfIngestSnapshot;
 
 /* Does a snapshot lack its last row? Debezium marks the only row of its first table as the first
- * and not as the last, so one row passes if it has replaced no earlier snapshot. */
+ * and not as the last, so one row passes if no event came before it. */
 static inline bool
 bf_ingest_snapshot_is_open(const BfIngestSnapshot *s)
 {
-	return s->first_ns > s->end_ns && (s->end_ns > 0 || s->row_ns > s->first_ns);
+	return s->first_ns > s->end_ns && (s->oldest_ns < s->first_ns || s->row_ns > s->first_ns);
 }
 
 /* What the ingested records mean for those that follow. */

@@ -235,9 +235,13 @@ take_snapshot(Pass *p, const Change *c, BfEventVerdict verdict)
 
 	if (p->e->feed->snapshots == BF_SNAPSHOTS_ERROR && is_new)
 		refuse_snapshot(p->e, c);
-	if (p->e->feed->snapshots == BF_SNAPSHOTS_REPLACE &&
-		(c->event.snapshot == BF_SNAPSHOT_FIRST || (is_new && has_one_partition(p))))
-		begin_snapshot(p, c->partition, &c->event);
+	if (p->e->feed->snapshots != BF_SNAPSHOTS_REPLACE ||
+		!(c->event.snapshot == BF_SNAPSHOT_FIRST || (is_new && has_one_partition(p))))
+		return;
+	begin_snapshot(p, c->partition, &c->event);
+	/* Some connectors mark only a snapshot's last row. */
+	if (c->event.snapshot == BF_SNAPSHOT_MIDDLE && p->snapshots.now.end_ns > 0)
+		p->snapshots.now.first_ns = p->snapshots.now.row_ns;
 }
 
 /* Among several partitions, only the whole pass shows that a snapshot's last row is its first. */

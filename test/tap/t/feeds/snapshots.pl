@@ -62,7 +62,16 @@ for my $n (1, 3)
 	becomes("unmarked$n", [ map { $seen->('r', $_, 'true') } 1, 2 ], '(1)(2)', 'a connector that marks no first row marks no last one either');
 	fed("lone$n", $n, 'id int', 'id', q{, value 'json', envelope 'debezium', snapshots 'replace'});
 	becomes("lone$n", [ $snapshot->(1) ], '(1)', "the only row of a connector's first table is marked as first");
-	next if $n == 1;
+	fed("later$n", $n, 'id int', 'id', q{, value 'json', envelope 'debezium', snapshots 'replace'});
+	send_to("later$n", (map { $seen->('c', $_, 'false') } 2, 5), $snapshot->(1));
+	like(rows("later$n"), $unfinished, '... but it replaces no earlier row unnoticed');
+	if ($n == 1)
+	{
+		becomes('unmarked1', [ $last->(3) ], '(1)(2)(3)', 'a connector that marks only the last row');
+		send_to('unmarked1', $seen->('r', 1, 'true'));
+		like(rows('unmarked1'), $unfinished, '... shows no half of its next snapshot');
+		next;
+	}
 
 	$clock++;
 	my @tied = map { $clock--; $seen->('r', @{$_}) } [ 1, 'first' ], [ 2, 'true' ], [ 3, 'last' ];
