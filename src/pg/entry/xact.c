@@ -129,6 +129,7 @@ on_subtransaction(SubXactEvent event, SubTransactionId subid, SubTransactionId p
 	if (!abort)
 		return;
 	bifang_embedded_abort_sub(subid);
+	bifang_mirrors_abort_sub(subid);
 	bifang_outboxes(BIFANG_OUTBOX_ABORT_SUB, subid);
 }
 

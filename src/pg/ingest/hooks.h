@@ -27,6 +27,8 @@ extern void bifang_feeds_check_statement(const PlannedStmt *stmt, Snapshot snap)
  * mirrors that those read. Returns NULL, or the record's memory, which the caller gives to the run.
  */
 extern MemoryContext bifang_mirrors_begin_statement(const QueryDesc *query);
+/* Ends the records of a subtransaction that is rolled back. */
+extern void bifang_mirrors_abort_sub(SubTransactionId subid);
 
 /* Is this backend applying the changes of a mirror, or copying one? */
 extern bool bifang_mirrors_are_running(void);

@@ -419,7 +419,8 @@ bifang_alerts_forget_ended(BifangMirror *m)
 void
 bifang_alerts_forget_other_sets(BifangMirror *m)
 {
-	m->acknowledged = list_delete(m->acknowledged, makeString(OTHER_SETS));
+	m->acknowledged =
+		list_delete(m->acknowledged, makeString(OidIsValid(m->schema) ? OTHER_SETS : OWN_POSITION));
 	m->is_changed = true;
 }
 

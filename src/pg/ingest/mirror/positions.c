@@ -12,6 +12,7 @@
  */
 #include "pg/ingest/mirror/positions.h"
 
+#include "access/parallel.h"
 #include "access/xact.h"
 #include "access/xlog.h"
 #include "lib/ilist.h"
@@ -177,6 +178,8 @@ typedef struct Reads
 	dlist_node link;
 	Snapshot snap; /* NULL: the transaction's */
 	List *targets;
+	SubTransactionId subid;
+	bool is_aborted; /* its snapshot is freed, though a function may keep the query's memory */
 	MemoryContextCallback at_end;
 } Reads;
 
@@ -192,7 +195,8 @@ find_reads(const QueryDesc *query)
 	{
 		Reads *reads = dlist_container(Reads, link, it.cur);
 
-		if (reads->snap == (IsolationUsesXactSnapshot() ? NULL : query->snapshot))
+		if (!reads->is_aborted &&
+			reads->snap == (IsolationUsesXactSnapshot() ? NULL : query->snapshot))
 			return reads;
 	}
 	return NULL;
@@ -209,7 +213,8 @@ begin_reads(MemoryContext cxt, Snapshot snap)
 {
 	Reads *reads = MemoryContextAlloc(cxt, sizeof *reads);
 
-	*reads = (Reads){.snap = snap, .at_end = {end_reads, reads}};
+	*reads =
+		(Reads){.snap = snap, .subid = GetCurrentSubTransactionId(), .at_end = {end_reads, reads}};
 	MemoryContextRegisterResetCallback(cxt, &reads->at_end);
 	dlist_push_head(&open_reads, &reads->link);
 	return reads;
@@ -229,6 +234,19 @@ bifang_mirrors_begin_statement(const QueryDesc *query)
 	return cxt;
 }
 
+void
+bifang_mirrors_abort_sub(SubTransactionId subid)
+{
+	dlist_iter it;
+
+	dlist_foreach(it, &open_reads)
+	{
+		Reads *reads = dlist_container(Reads, link, it.cur);
+
+		reads->is_aborted |= reads->snap != NULL && reads->subid >= subid;
+	}
+}
+
 static Reads *
 reads_of(const QueryDesc *query)
 {
@@ -238,6 +256,23 @@ reads_of(const QueryDesc *query)
 		return reads;
 	return IsolationUsesXactSnapshot() ? begin_reads(TopTransactionContext, NULL)
 									   : begin_reads(query->estate->es_query_cxt, query->snapshot);
+}
+
+/* A parallel worker does not know which mirrors its leader reads, so it counts all that follow. */
+static List *
+read_elsewhere(const Reads *reads)
+{
+	List *targets = list_copy(reads->targets);
+
+	if (!IsParallelWorker())
+		return targets;
+	bifang_foreach (const BifangMirrorSet, set, list_concat(bifang_schema_sets(), bifang_singles()))
+		bifang_foreach (const BifangMirror, m,
+						OidIsValid(set->schema) ? bifang_mirrors_of_schema(set->schema)
+												: set->mirrors)
+			if (m->state == BIFANG_MIRROR_FOLLOWING)
+				targets = lappend_oid(targets, m->target);
+	return targets;
 }
 
 /* Mirrors that were all read before have passed the check together. */
@@ -254,7 +289,7 @@ bifang_positions_check(const QueryDesc *query, List *mirrors)
 		has_new |= !list_member_oid(reads->targets, m->target);
 	if (!has_new)
 		return;
-	bifang_foreach_oid (target, reads->targets)
+	bifang_foreach_oid (target, read_elsewhere(reads))
 	{
 		BifangMirror *m = bifang_mirror_seen(target, c.snap);
 

@@ -5,6 +5,7 @@
  * A slot can only be created before the transaction's first write. So everything that can be
  * checked is checked first, then the slot is created, and then the tables are changed.
  */
+#include "pg/ingest/mirror/alerts.h"
 #include "pg/ingest/mirror/internal.h"
 
 #include "access/htup_details.h"
@@ -269,6 +270,7 @@ Datum
 bifang_reload_mirror(PG_FUNCTION_ARGS)
 {
 	const Oid relid = PG_GETARG_OID(0);
+	BifangMirrorSet *set;
 	int64 table_id;
 
 	begin_command("bifang.reload_mirror()");
@@ -278,7 +280,9 @@ bifang_reload_mirror(PG_FUNCTION_ARGS)
 			bifang_set_ingest(bifang_schema_of_mirror(relid), relid, PG_INT64_MAX, true));
 	(void) bifang_single_existing(relid);
 	table_id = lock_target(relid, "bifang.reload_mirror()");
-	PG_RETURN_INT64(bifang_single_load(bifang_single_existing(relid), true, table_id));
+	set = bifang_single_existing(relid);
+	bifang_alerts_forget_other_sets(linitial(set->mirrors));
+	PG_RETURN_INT64(bifang_single_load(set, true, table_id));
 }
 
 /* It must work when the lake table cannot be opened, so the foreign table's lock keeps runs out. */

@@ -40,18 +40,25 @@ sub two_schemas
 	my $apart = 'SELECT n FROM copy.a; SELECT n FROM bank_copy.b';
 
 	sql(q{CREATE FUNCTION of_a() RETURNS int STABLE LANGUAGE sql AS 'SELECT n FROM copy.a'; CREATE FUNCTION of_b() RETURNS int STABLE LANGUAGE plpgsql AS 'BEGIN RETURN (SELECT n FROM bank_copy.b); END';
-		CREATE FUNCTION of_both() RETURNS int STABLE LANGUAGE plpgsql AS 'DECLARE a int; b int; BEGIN SELECT n INTO a FROM copy.a; SELECT n INTO b FROM bank_copy.b; RETURN a + b; END'});
+		CREATE FUNCTION of_both() RETURNS int STABLE LANGUAGE plpgsql AS 'DECLARE a int; b int; BEGIN SELECT n INTO a FROM copy.a; SELECT n INTO b FROM bank_copy.b; RETURN a + b; END';
+		CREATE FUNCTION ratio(d int) RETURNS int STABLE LANGUAGE sql AS 'SELECT (a.n + b.n) / (d + a.id - 1) FROM copy.a, bank_copy.b';
+		CREATE FUNCTION caught(d int) RETURNS int LANGUAGE plpgsql AS 'BEGIN RETURN ratio(d); EXCEPTION WHEN division_by_zero THEN RETURN NULL; END'});
 	is(sql($total), 100, "$kind: two schemas are joined");
 	transfer();
 	is(sql("$total; $ingest{bank_copy} $total"), "100\n40001", 'but not while only one has a transaction');
 	is(sql("BEGIN; $apart; COMMIT"), "100\n30", 'statements with snapshots of their own answer');
 	is(sql("BEGIN ISOLATION LEVEL REPEATABLE READ; $apart; ROLLBACK; SELECT n FROM bank_copy.b"), "100\n30\n40001", 'those of one snapshot count as a join');
 	is(sql($_), '40001', "so do the functions of one statement: $_") for 'SELECT n + of_b() FROM copy.a', 'SELECT CASE WHEN n > 0 THEN of_b() END FROM copy.a', 'SELECT of_a() + of_b()', 'SELECT of_both()';
+	my $parallel = sql(q{SELECT name FROM pg_settings WHERE name IN ('force_parallel_mode', 'debug_parallel_query')});
+	is(sql("ALTER FUNCTION of_a PARALLEL SAFE; SET $parallel = on; SELECT of_a(); RESET $parallel"), '40001', 'a parallel worker counts all mirrors that its leader may read');
 	is(sql('SELECT of_a(); SELECT of_b(); DO $$ BEGIN PERFORM of_a(); PERFORM of_b(); END $$'), "100\n30", 'but not those of two');
 	like(($lake->psql('postgres', $total))[2], qr/copy.a\ is\ behind\ mirror\ bank_copy.b.*HINT:.*ingest_schema\('copy'\).*acknowledge\('copy.a'\)/sx, 'the error names the ways out');
 	is(sql("$ingest{copy} $total"), 100, 'the ingest of the other one ends the refusal');
 	transfer();
-	is(sql("$ingest{copy} $total"), '40001', 'either can be the one that is behind');
+	sql('BEGIN; SELECT caught(0)');
+	$lake->safe_psql('postgres', $ingest{copy});
+	is(sql('SELECT caught(1); ROLLBACK'), '40001', 'the check of a query that has failed counts no more');
+	is(sql($total), '40001', 'either can be the one that is behind');
 	sql($ingest{bank_copy});
 	app('BEGIN; ALTER TABLE bank.b ADD x int DEFAULT 5; UPDATE shop.a SET n = n; COMMIT');
 	is(sql("$ingest{bank_copy} $total"), '40001', 'a new column is a change too');
@@ -85,7 +92,9 @@ sub beside_single
 	is(sql("BEGIN; UPDATE shop.a SET n = n - 5; UPDATE h SET n = n + 5; COMMIT; $of_one $sum"), '40001', 'but not if it is ahead');
 	is(sql("$ingest{copy} BEGIN; UPDATE shop.a SET n = n + 5; UPDATE h SET n = n - 5; COMMIT; $ingest{copy} $sum"), '40001', 'or behind');
 	is(sql("$of_one $sum"), 10, 'until its ingest');
-	return sql(q{SELECT FROM bifang.ingest('one')});
+	sql(q{SELECT FROM bifang.acknowledge('one'); SELECT FROM bifang.reload_mirror('one')});
+	is(sql($sum), '40001', 'a reload takes its consent back');
+	return sql($all);
 }
 
 # An idle follower stores its position only once an hour here, unless another schema is ahead.
