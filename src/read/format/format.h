@@ -160,6 +160,11 @@ struct BfFileFormat
 	/* True if the file's writer means NULL by a directory key=null. The callback is NULL if no
 	 * writer does. */
 	bool (*means_null_key)(const BfOpenFile *f);
+	/* True if a file of a text format has the column of BfFileSet.declared. */
+	bool (*has_declared)(const BfOpenFile *f, int32_t column);
+	/* True if it has that column by position, not by name. NULL in a format that always has names.
+	 */
+	bool (*is_by_position)(const BfOpenFile *f, int32_t column);
 	/* True if two column names match. Without this callback, names match ignoring ASCII case. */
 	bool (*same_name)(const BfFlatOptions *text, const char *a, const char *b);
 	/* Returns a type that holds the values of two inferred types. NULL in a format whose types are

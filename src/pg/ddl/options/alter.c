@@ -29,7 +29,6 @@
 #include "pg/catalog/option/options.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/scan/read/kind.h"
-#include "pg/scan/source/values.h"
 #include "pg/server/dump_script.h"
 #include "pg/server/lists.h"
 #include "pg/server/spi.h"
@@ -108,15 +107,6 @@ bifang_check_column_effects(const BifangOptions *o, List *columns)
 		return;
 	if (bifang_kind_of(o)->check_columns != NULL)
 		bifang_kind_of(o)->check_columns(o, columns);
-	bifang_foreach (FormData_pg_attribute, att, o->format->values ? columns : NIL)
-	{
-		BfField field = {.name = NameStr(att->attname)};
-		BifangColumnOptions co;
-
-		bifang_column_options_get(o->relid, att->attnum, &co);
-		if (bifang_values_try_type(&field, att))
-			bifang_values_check_column(&co, &field, att);
-	}
 }
 
 /* Returns the options that the command gives a column. */

@@ -230,6 +230,20 @@ bifang_values_check_column(const BifangColumnOptions *co, const BfField *f, Form
 		bifang_values_refuse_option("base64_scale", att, "numbers");
 }
 
+void
+bifang_values_check_columns(const BifangOptions *o, List *columns)
+{
+	bifang_foreach (FormData_pg_attribute, att, columns)
+	{
+		BfField field = {.name = NameStr(att->attname)};
+		BifangColumnOptions co;
+
+		bifang_column_options_get(o->relid, att->attnum, &co);
+		if (bifang_values_try_type(&field, att))
+			bifang_values_check_column(&co, &field, att);
+	}
+}
+
 static void
 add_members(BfValueSpec *spec, const BifangOptions *o, Relation rel)
 {

@@ -33,6 +33,8 @@ extern bool bifang_values_has_leaf(const BfField *f, bool (*is_wanted)(const BfF
 /* Raises if the option unit or base64_scale has no effect on a column that is decoded as `f`. */
 extern void
 bifang_values_check_column(const BifangColumnOptions *co, const BfField *f, Form_pg_attribute att);
+/* The same for attributes of a table of records; BifangKind.check_columns. */
+extern void bifang_values_check_columns(const BifangOptions *o, List *columns);
 /* Raises for an option that is only for columns of other types, which `purpose` names. */
 extern void
 bifang_values_refuse_option(const char *option, Form_pg_attribute att, const char *purpose);

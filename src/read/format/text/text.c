@@ -109,6 +109,18 @@ open_file(BfArena *a, BfOpenFile *f, BfError *err)
 	return BF_OK;
 }
 
+static bool
+has_declared(const BfOpenFile *f, int32_t column)
+{
+	return bf_flat_has(f->own, column);
+}
+
+static bool
+is_by_position(const BfOpenFile *f, int32_t column)
+{
+	return bf_flat_is_by_position(f->own, column);
+}
+
 /* A file that cannot be read fails only the scans that need it. */
 static bool
 has_decimal_comma(BfFileSet *set, BfFileRef ref)
@@ -185,6 +197,8 @@ const BfFileFormat bf_format_csv = {
 	.splits = true,
 	.schema = guess_schema,
 	.column = find_column,
+	.is_by_position = is_by_position,
+	.has_declared = has_declared,
 	.same_name = bf_flat_same_name,
 	.wider_guess = bf_flat_wider,
 	.add_obstacles = bf_flat_obstacles_add,
@@ -202,6 +216,7 @@ const BfFileFormat bf_format_json = {
 	.splits = true,
 	.schema = guess_schema,
 	.column = find_column,
+	.has_declared = has_declared,
 	.same_name = bf_flat_same_name,
 	.wider_guess = bf_flat_wider,
 	.add_obstacles = bf_flat_obstacles_add,

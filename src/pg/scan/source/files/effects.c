@@ -71,7 +71,7 @@ survey_file(BfArena *a, Survey *s, BifangFilesWork *work, BfFileRef ref)
 	List *left = NIL;
 
 	bifang_foreach (FormData_pg_attribute, att, s->columns)
-		if (!file->needs_columns || bf_flat_is_by_position(file->own, work->declared[att->attnum]))
+		if (!file->needs_columns || file->format->is_by_position(file, work->declared[att->attnum]))
 			left = lappend(left, att);
 	s->columns = left;
 	s->has_rows |= file->needs_columns;

@@ -73,7 +73,7 @@ tell_of_missing(const BifangScan *s, const BfOpenFile *file, const int32 *declar
 	{
 		MemoryContext old;
 
-		if (declared[i] < 0 || bf_flat_has(file->own, declared[i]) ||
+		if (declared[i] < 0 || file->format->has_declared(file, declared[i]) ||
 			list_member_int(work->missing, declared[i]))
 			continue;
 		ereport(NOTICE,

@@ -139,6 +139,7 @@ const BifangKind bifang_kind_kafka = {
 			   .values = true,
 			   .sink = bifang_kafka_sink},
 	.tiers = bf_scan_kafka_tiers,
+	.check_columns = bifang_values_check_columns,
 	.outbox = bifang_outbox_step,
 	.open = open_kafka,
 	.join = bifang_topic_describe,

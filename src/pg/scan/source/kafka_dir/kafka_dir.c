@@ -127,6 +127,7 @@ const BifangKind bifang_kind_kafka_dir = {
 			   .values = true,
 			   .needs_location = true},
 	.tiers = bf_scan_kafka_tiers,
+	.check_columns = bifang_values_check_columns,
 	.open = open_kafka_dir,
 	.join = bifang_topic_describe,
 	.fix = fix_ends,

@@ -92,6 +92,7 @@ const BifangKind bifang_kind_pulsar = {
 			   .ledgers = true,
 			   .needs_location = true},
 	.tiers = bf_scan_pulsar_tiers,
+	.check_columns = bifang_values_check_columns,
 	.open = open_ledgers,
 	.join = describe,
 	.plan = plan_ledgers,

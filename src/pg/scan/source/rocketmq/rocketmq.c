@@ -132,6 +132,7 @@ const BifangKind bifang_kind_rocketmq = {
 			   .values = true,
 			   .needs_location = true},
 	.tiers = bf_scan_rocket_tiers,
+	.check_columns = bifang_values_check_columns,
 	.open = open_stores,
 	.join = describe,
 	.fix = fix_ends,
