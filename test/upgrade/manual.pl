@@ -14,6 +14,8 @@ plan skip_all => 'needs the last release: make test-upgrade' if !is_last($versio
 my @steps = (
 	# The option check_commits is gone.
 	[ 'rest-catalog.md', 'ADD CHECK (score BETWEEN 1 AND 5)', '; -- ' ],
+	# This is no upgrade step. With one filter for two queries, the plan of the second sometimes has a line of the predicate cache.
+	[ 'reading.md', 'SELECT id, tier FROM journeys WHERE id IN (500,', ' 0,' ],
 	# A remote server's role needs SELECT.
 	[ 'other-engines.md', 'GRANT USAGE ON FOREIGN SERVER lake TO reporting;', 'GRANT SELECT ON events TO reporting;' ],
 	# Only a table's owner gives it a second name.
