@@ -12,8 +12,8 @@
  *     all partitions are read again from the time of the event.
  *   - Records that precede it may arrive after it. The mark remembers it, and they are left out.
  *
- * With snapshots 'replace', the first row of a snapshot is such a truncate too. Until its last row
- * or a later change, the table has a state that its source never had, and must not be read
+ * With snapshots 'replace', the first row of a snapshot is such a truncate too. Until its last row,
+ * the table has a state that its source never had, and must not be read
  * (bifang_feed_check_snapshot).
  *
  * The mark (the stored ingest position) also remembers each partition's BfEventTrust. A tombstone
