@@ -252,9 +252,10 @@ check_decoding(const BfTableOptions *o, BfRefusal *r)
 		return bf_refuse(r, BF_REFUSED_MISSING, NULL, NULL,
 						 "option \"envelope\" needs option \"feeds_parent\", and values in "
 						 "JSON, Avro or protobuf");
-	if (o->snapshots != BF_SNAPSHOTS_ERROR && o->envelope == BF_ENVELOPE_NONE)
+	if ((o->snapshots != BF_SNAPSHOTS_ERROR || o->may_be_absent) && o->envelope == BF_ENVELOPE_NONE)
 		return bf_refuse(r, BF_REFUSED_MISSING, NULL, NULL,
-						 "option \"snapshots\" needs option \"envelope\"");
+						 "option \"%s\" needs option \"envelope\"",
+						 o->may_be_absent ? "may_be_absent" : "snapshots");
 	if (o->ignored_members != NULL && !bf_values_have_members(o->value))
 		return bf_refuse(r, BF_REFUSED_MISSING, NULL, NULL,
 						 "option \"ignored_members\" needs values in JSON, Avro or protobuf");

@@ -145,6 +145,10 @@
 	  NO_DEFAULT, ANYONE, CLUSTERS, \
 	  "Members that a feed leaves out, with commas between them. Any other member of a change " \
 	  "event needs a column.") \
+	X(may_be_absent, "may_be_absent", BOOL, ON_TABLE, \
+	  VALUE("false"), ANYONE, CLUSTERS, \
+	  "Any member may be absent from a change event, as with a producer that leaves out NULLs. " \
+	  "The feed then notices no dropped column.") \
 	X(snapshots, "snapshots", SNAPSHOTS, ON_TABLE, \
 	  VALUE("error"), ANYONE, CLUSTERS, \
 	  "What a feed does when Debezium sends its table again: stop, replace all rows, or keep " \
@@ -780,6 +784,10 @@
 	  NO_DEFAULT, ANYONE, RECORDS, \
 	  "Names under which older records have the member, the newest first. RENAME COLUMN sets " \
 	  "it on a feed.") \
+	X(may_be_absent, "may_be_absent", BOOL, ON_COLUMN, \
+	  VALUE("false"), ANYONE, CLUSTERS, \
+	  "A change event may lack the member although earlier ones have it, so the column can " \
+	  "outlive that of its source.") \
 	X(if_absent, "if_absent", TEXT, ON_COLUMN, \
 	  TOLD("null; on a feed the column's default"), ANYONE, RECORDS, \
 	  "The member's value in records that lack it, as JSON. ADD COLUMN sets it on a feed of " \

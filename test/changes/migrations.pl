@@ -71,18 +71,18 @@ my %sources = (
 		large => 'repeat(md5(rand()), 300)',
 		publish => 'DO 1' });
 
-# The statement in PostgreSQL and the lake, that in MariaDB, an update that needs it, and whether the feed has to stop.
+# The statement in PostgreSQL and the lake, that in MariaDB, and an update that needs it.
 my @migrations = (
-	[ 'ADD quantity int', undef, 'quantity = 3', 1 ],
-	[ q{ADD coupon varchar(10) NOT NULL DEFAULT 'none'}, undef, q{coupon = 'A'}, 1 ],
-	[ 'RENAME COLUMN status TO state', undef, q{state = NULL}, 1 ],
-	[ 'ALTER price TYPE decimal(14,4)', 'MODIFY price decimal(14,4)', 'price = 1.2345', 1 ],
-	[ 'ALTER id TYPE bigint', 'MODIFY id bigint', 'id = id + 5000000000', 1 ],
-	[ 'DROP COLUMN note', undef, 'price = 2.5', 0 ],
-	[ 'ALTER state TYPE varchar(30)', q{MODIFY state varchar(30) DEFAULT 'new'}, q{state = 'longer than it could be'}, 1 ],
-	[ 'ALTER at TYPE timestamp(6)', 'MODIFY at datetime(6)', q{at = '2024-02-29 12:00:00.123456'}, 1 ],
-	[ 'RENAME COLUMN id TO number', undef, 'number = -number', 1 ],
-	[ 'ADD note int DEFAULT 7', undef, 'note = 8', 1 ]);
+	[ 'ADD quantity int', undef, 'quantity = 3' ],
+	[ q{ADD coupon varchar(10) NOT NULL DEFAULT 'none'}, undef, q{coupon = 'A'} ],
+	[ 'RENAME COLUMN status TO state', undef, q{state = NULL} ],
+	[ 'ALTER price TYPE decimal(14,4)', 'MODIFY price decimal(14,4)', 'price = 1.2345' ],
+	[ 'ALTER id TYPE bigint', 'MODIFY id bigint', 'id = id + 5000000000' ],
+	[ 'DROP COLUMN note', undef, 'price = 2.5' ],
+	[ 'ALTER state TYPE varchar(30)', q{MODIFY state varchar(30) DEFAULT 'new'}, q{state = 'longer than it could be'} ],
+	[ 'ALTER at TYPE timestamp(6)', 'MODIFY at datetime(6)', q{at = '2024-02-29 12:00:00.123456'} ],
+	[ 'RENAME COLUMN id TO number', undef, 'number = -number' ],
+	[ 'ADD note int DEFAULT 7', undef, 'note = 8' ]);
 
 my ($n_marks, $next_id) = (0, 0);
 
@@ -138,7 +138,7 @@ sub compare
 sub migrate
 {
 	my ($s, $migration) = @_;
-	my ($statement, $of_mariadb, $update, $stops) = @{$migration};
+	my ($statement, $of_mariadb, $update) = @{$migration};
 	my $late = "$s->{name}_late";
 
 	write_rows($s);
@@ -148,7 +148,7 @@ sub migrate
 	write_rows($s);
 	sql("ALTER TABLE $s->{name}_early $statement");
 	catch_up($s);
-	ok($node->poll_query_until('postgres', "SELECT alert = 'stopped' FROM bifang.lag WHERE table_name = '$late'"), "$late stops before $statement") if $stops;
+	ok($node->poll_query_until('postgres', "SELECT alert = 'stopped' FROM bifang.lag WHERE table_name = '$late'"), "$late stops before $statement");
 	sql("ALTER TABLE $late $statement");
 	return compare($s, $statement);
 }

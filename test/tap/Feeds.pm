@@ -7,17 +7,17 @@ use Test::More;
 use Lake;
 use Peer;
 
-our @EXPORT_OK = qw(start_feeds sql fed send_to rows becomes event);
+our @EXPORT_OK = qw(start_feeds sql fed send_to rows becomes stops goes_on event);
 
-my $session;
+my ($node, $session);
 
 # Returns the server, and the session that the other functions use.
 sub start_feeds
 {
 	my ($name, %settings) = @_;
 	my $brokers = start_peer();
-	my $node = new_lake($name, fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none', %settings);
 
+	$node = new_lake($name, fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none', %settings);
 	$session = open_session($node);
 	sql("SET client_min_messages = error; CREATE SERVER k FOREIGN DATA WRAPPER bifang_fdw OPTIONS (format 'kafka', brokers '$brokers', broker_timeout '170')");
 	return ($node, $session);
@@ -58,6 +58,22 @@ sub becomes
 	my $before = rows($name);
 
 	return is($sent . $before . ' ' . sql("SELECT FROM bifang.ingest('$name')") . rows("ONLY $name"), "$expected $expected", $what);
+}
+
+# Both a query and an ingest fail, and the error matches.
+sub stops
+{
+	my ($name, $records, $error, $what) = @_;
+
+	send_to($name, @{$records});
+	return is(scalar(grep { (outcome($node, $_))[2] =~ $error } "TABLE $name", "SELECT bifang.ingest('$name')"), 2, $what) || diag((outcome($node, "TABLE $name"))[2]);
+}
+
+sub goes_on
+{
+	my ($name, $statement, $expected, $what) = @_;
+
+	return is(sql($statement) . rows($name) . ' ' . sql("SELECT FROM bifang.ingest('$name')") . rows("ONLY $name"), "$expected $expected", $what);
 }
 
 sub event

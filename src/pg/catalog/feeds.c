@@ -282,6 +282,9 @@ bifang_feed_past_copy(const BifangFeedPast *past)
 
 	if (bytes > 0)
 		copy.trust = memcpy(palloc(bytes), past->trust, bytes);
+	bytes = (Size) past->n_columns * sizeof *past->columns;
+	if (bytes > 0)
+		copy.columns = memcpy(palloc(bytes), past->columns, bytes);
 	return copy;
 }
 
@@ -353,7 +356,8 @@ bifang_feed_check_mark(const BifangOptions *feed, const BifangFeedMark *mark)
 void
 bifang_feed_check_snapshot(const BifangOptions *feed, const BifangFeedPast *past)
 {
-	if (feed->snapshots == BF_SNAPSHOTS_REPLACE && bf_ingest_snapshot_is_open(&past->snapshot))
+	if (feed->envelope != BF_ENVELOPE_NONE && feed->snapshots != BF_SNAPSHOTS_MERGE &&
+		bf_ingest_snapshot_is_open(&past->snapshot))
 		ereport(
 			ERROR,
 			(errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),

@@ -122,7 +122,7 @@ extern char *bifang_expiry_condition(Oid relid, const BifangFeedPast *past);
 #define BIFANG_SKIPPED_ALERT 10
 /* Raises if the feed would store rows twice from this mark on. */
 extern void bifang_feed_check_mark(const BifangOptions *feed, const BifangFeedMark *mark);
-/* Raises if the feed has replaced its table's rows with only a part of a snapshot. */
+/* Raises if the table's rows are only a part of a snapshot, unless the feed merges snapshots. */
 extern void bifang_feed_check_snapshot(const BifangOptions *feed, const BifangFeedPast *past);
 
 extern char *bifang_feed_property(const char *topic);

@@ -203,7 +203,6 @@ bad_row(BfValueDecoder *d, int32_t row, const BfError *why, BfError *err)
 	return BF_OK;
 }
 
-/* Protocol Buffers leave out the NULLs of a change event. */
 static BfStatus
 put_absent(BfValueDecoder *d, const BfiMemberColumn *c, int32_t row, BfError *err)
 {
@@ -212,9 +211,7 @@ put_absent(BfValueDecoder *d, const BfiMemberColumn *c, int32_t row, BfError *er
 	BfiPlace p = {&s->fallback, NULL};
 
 	BF_TRY(bfi_survey_absent(&d->survey, c, err));
-	if (d->spec->envelope != BF_ENVELOPE_NONE && s->spec->encoding.format == BF_VALUES_PROTOBUF)
-		text = NULL;
-	else if (c->member->absence_hint != NULL)
+	if (c->member->absence_hint != NULL)
 	{
 		bf_error(err, BF_ERR_CORRUPT, "the record has no member for this column");
 		return bfi_hinted(err, c->member->absence_hint);
@@ -273,10 +270,12 @@ put_columns(BfValueDecoder *d, int32_t row, BfError *err)
 /* ---- a change ---- */
 
 static BfStatus
-put_changed_row(BfValueDecoder *d, int32_t row, uint8_t *lacking, BfError *err)
+put_changed_row(BfValueDecoder *d, int32_t row, uint8_t *states, BfError *err)
 {
 	bool is_partial = false;
 
+	if (d->spec->has_whole_rows)
+		bfi_survey_states(&d->survey, d->value, states);
 	for (const BfiMemberColumn *c = d->columns; c < d->columns + d->n_columns; c++)
 	{
 		BfiPlace found = {0};
@@ -285,7 +284,7 @@ put_changed_row(BfValueDecoder *d, int32_t row, uint8_t *lacking, BfError *err)
 		if (d->spec->changes->n_key_columns > 0 &&
 			bfi_event_lacks(c, &lacks, &found, err) != BF_OK && err->code != BF_ERR_CORRUPT)
 			return err->code;
-		lacking[c->vector - d->vectors] = lacks;
+		states[c->vector - d->vectors] |= lacks ? BF_MEMBER_UNCHANGED : 0;
 		is_partial |= lacks;
 		if (lacks)
 			bf_fill_begin(c->vector, row, false);
@@ -352,7 +351,7 @@ put_old_key(BfValueDecoder *d, int32_t row, BfEvent *change, BfError *err)
 }
 
 static BfStatus
-put_event(BfValueDecoder *d, int32_t row, BfEvent *change, uint8_t *lacking, BfError *err)
+put_event(BfValueDecoder *d, int32_t row, BfEvent *change, uint8_t *states, BfError *err)
 {
 	bool has_moved = d->gave_old_key;
 
@@ -366,7 +365,7 @@ put_event(BfValueDecoder *d, int32_t row, BfEvent *change, uint8_t *lacking, BfE
 	if (d->gave_old_key)
 		return BF_OK;
 	if (change->kind == BF_EVENT_ROW)
-		BF_TRY(put_changed_row(d, row, lacking, err));
+		BF_TRY(put_changed_row(d, row, states, err));
 	else if (change->kind == BF_EVENT_DELETE)
 		BF_TRY(put_delete(d, row, change, err));
 	if (change->kind != BF_EVENT_ROW && change->kind != BF_EVENT_DELETE)
@@ -381,8 +380,9 @@ static BfStatus
 put_change(BfValueDecoder *d, int32_t row, BfError *err)
 {
 	const BfView key = bytes_of(d, &d->spec->key);
-	size_t size = sizeof(BfEvent) + (size_t) d->spec->schema.n_fields;
-	BfEvent change = {.entry = d->in->entry[d->record], .order = {-1, -1, -1}};
+	size_t size = sizeof(BfEvent) + (size_t) d->survey.n_states;
+	BfEvent change = {
+		.entry = d->in->entry[d->record], .order = {-1, -1, -1}, .source_ms = d->survey.time_ms};
 	uint8_t *bytes;
 
 	if (d->in->timestamp != NULL)
@@ -453,7 +453,7 @@ advance(BfValueDecoder *d, bool *has_row, BfError *err)
 static BfStatus
 survey_row(BfValueDecoder *d, BfError *err)
 {
-	if (d->survey.has_former_names || d->spec->ignored_members != NULL)
+	if (d->spec->has_whole_rows || d->survey.has_former_names || d->spec->ignored_members != NULL)
 		bfi_survey_time(&d->survey, d->value,
 						d->in->timestamp != NULL ? d->in->timestamp[d->record] : -1);
 	if (d->survey.has_former_names)

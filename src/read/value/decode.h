@@ -83,7 +83,8 @@ typedef struct BfValueMember
 	bool may_hide;
 	char *const *former_names; /* of a renamed column, the newest first and then NULL; or NULL */
 	const char *if_absent;	   /* JSON that stands for a member which a record lacks; NULL = null */
-	const char *absence_hint;  /* static; if it is set, a record that lacks the member is bad */
+	uint32_t column_id; /* for source_columns.h; 0: change events may lack the member at any time */
+	const char *absence_hint; /* static; if it is set, a record that lacks the member is bad */
 } BfValueMember;
 
 /* Records as changes (event.h). All members are decoded then, and a bad record is never a row. */
@@ -112,8 +113,9 @@ typedef struct BfValueSpec
 	/* NULL: records are rows. Else the schema's last field is binary, and has a BfEvent. */
 	const BfValueChanges *changes;
 	BfEnvelope envelope;
-	bool is_feed;				  /* the rows are stored, so the columns must fit their source's */
-	bool has_fixed_scales;		  /* a feed believes BfValueMember.scale */
+	bool is_feed;		   /* the rows are stored, so the columns must fit their source's */
+	bool has_whole_rows;   /* a change event has all columns of its source, also the NULL ones */
+	bool has_fixed_scales; /* a feed believes BfValueMember.scale */
 	char *const *ignored_members; /* that no column is meant to read, and then NULL; or NULL */
 } BfValueSpec;
 

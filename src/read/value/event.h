@@ -74,10 +74,18 @@ typedef struct BfEventOrder
 	int64_t event_ns;	  /* when the connector made the event */
 } BfEventOrder;
 
+/* What an event's new row tells of a member, as flags. A document without columns tells nothing. */
+typedef enum BfEventMember
+{
+	BF_MEMBER_PRESENT = 1,
+	BF_MEMBER_ABSENT = 2,
+	BF_MEMBER_UNCHANGED = 4 /* the row has BF_EVENT_PLACEHOLDER instead of the value */
+} BfEventMember;
+
 /*
  * Describes one change event. It is the value of a decoder's change field, where it need not be
- * aligned. One byte for each field of the schema follows it: 1 if the record has
- * BF_EVENT_PLACEHOLDER instead of a value. The record's key comes last, if it has no row.
+ * aligned. A byte with a BfEventMember follows it for each field of the schema, and then for each
+ * item of the ignored members. The record's key comes last, if it has no row.
  */
 typedef struct BfEvent
 {
@@ -89,6 +97,7 @@ typedef struct BfEvent
 	uint32_t key_bytes; /* of the key at the end */
 	BfEventHalf half;
 	BfEventSnapshot snapshot;
+	int64_t source_ms; /* the change's time in its source, or else the record's timestamp */
 } BfEvent;
 
 /*

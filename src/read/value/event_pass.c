@@ -136,6 +136,18 @@ bf_snapshot_has_one_row(const BfSnapshotPass *p)
 }
 
 bool
+bf_snapshot_lacks_first_row(const BfSnapshotPass *p)
+{
+	const int64_t others_ns[] = {p->before.end_ns,	  p->previous_end_ns, p->now.end_ns,
+								 p->before.change_ns, p->first_change_ns, p->now.change_ns};
+
+	for (size_t i = 0; i < sizeof others_ns / sizeof *others_ns; i++)
+		if (others_ns[i] > p->now.first_ns && others_ns[i] < p->now.row_ns)
+			return p->now.row_ns > p->before.row_ns;
+	return false;
+}
+
+bool
 bf_snapshot_had_one_row(const BfIngestPast *past)
 {
 	return past->truncate.happened && past->snapshot.end_ns > 0 &&

@@ -60,7 +60,9 @@ extern void
 bf_snapshot_note(BfSnapshotPass *p, int32_t partition, bool are_in_order, const BfEvent *change);
 /* Is p->end a snapshot of one row that follows other events? Such a row has no mark "first". */
 extern bool bf_snapshot_has_one_row(const BfSnapshotPass *p);
-/* Was the last truncate that of such a snapshot? Its first row may then still arrive. */
+/* Has the pass read a row of a snapshot that follows other events, but not its first row? */
+extern bool bf_snapshot_lacks_first_row(const BfSnapshotPass *p);
+/* Was the last truncate that of a snapshot of one row? Its first row may then still arrive. */
 extern bool bf_snapshot_had_one_row(const BfIngestPast *past);
 
 #endif

@@ -40,6 +40,9 @@ typedef struct BfValueEncoding
 	BfValueFraming framing;
 	const char
 		*message; /* of Protocol Buffers, its whole name; NULL: the framing's, or the first */
+	/* Of Protocol Buffers: a field that is not set is null in the message and in its own messages,
+	 * so only a field that the schema lacks is absent. */
+	bool spells_nulls;
 } BfValueEncoding;
 
 typedef enum BfBadRecords

@@ -8,6 +8,8 @@
 
 #define TRUNCATED "truncated@"
 #define SNAPSHOT "snapshot@"
+#define ACCEPTED "accepted@"
+#define COLUMNS "columns@"
 #define KEYS "keys@"
 #define LAST "last@"
 #define EXPIRED "expired@"
@@ -15,6 +17,7 @@
 #define OUTDATED "outdated@"
 #define SCHEMAS "schemas@"
 #define PARTITIONS_MAX 1000000
+#define COLUMNS_MAX 100000
 
 static BfStatus
 append_last(BfBuffer *text, const BfIngestPast *past, BfError *err)
@@ -27,6 +30,40 @@ append_last(BfBuffer *text, const BfIngestPast *past, BfError *err)
 		BF_TRY(bf_text_put(text, " " LAST, err));
 	for (const BfEventTrust *t = past->trust; n-- > 0; t++)
 		BF_TRY(bf_buffer_u8(text, t->last != BF_LAST_UNKNOWN ? (uint8_t) t->last : '-', err));
+	return BF_OK;
+}
+
+static BfStatus
+append_place(BfBuffer *text, const char *before, const BfEventPlace *p, BfError *err)
+{
+	return bf_buffer_printf(text, err, "%s%lld:%lld:%lld:%lld", before, (long long) p->source_ms,
+							(long long) p->event_ns, (long long) p->partition,
+							(long long) p->next_offset);
+}
+
+static bool
+has_same_places(const BfWatchedColumn *a, const BfWatchedColumn *b)
+{
+	return memcmp(&a->first, &b->first, sizeof a->first) == 0 &&
+		   memcmp(&a->last, &b->last, sizeof a->last) == 0 &&
+		   memcmp(&a->gap, &b->gap, sizeof a->gap) == 0;
+}
+
+static BfStatus
+append_columns(BfBuffer *text, const BfIngestPast *past, BfError *err)
+{
+	for (int32_t i = 0; i < past->n_columns; i++)
+	{
+		const BfWatchedColumn *c = &past->columns[i];
+
+		if (i == 0 || !has_same_places(c, c - 1))
+		{
+			BF_TRY(append_place(text, " " COLUMNS, &c->first, err));
+			BF_TRY(append_place(text, ":", &c->last, err));
+			BF_TRY(append_place(text, ":", &c->gap, err));
+		}
+		BF_TRY(bf_buffer_printf(text, err, ":%u", c->id));
+	}
 	return BF_OK;
 }
 
@@ -45,6 +82,9 @@ append_past(BfBuffer *text, const BfIngestPast *past, BfError *err)
 								(long long) s->oldest_ns, (long long) s->first_ns,
 								(long long) s->row_ns, (long long) s->end_ns,
 								(long long) s->change_ns));
+	if (s->accepted_ns > 0)
+		BF_TRY(bf_buffer_printf(text, err, " " ACCEPTED "%lld", (long long) s->accepted_ns));
+	BF_TRY(append_columns(text, past, err));
 	for (int32_t p = 0; p < past->n_trust; p++)
 	{
 		const BfEventTrust *trust = &past->trust[p];
@@ -140,6 +180,43 @@ read_last(BfArena *a, const char *letters, BfIngestPast *past, BfError *err)
 	return BF_OK;
 }
 
+static void
+read_place(const char **numbers, BfEventPlace *p)
+{
+	p->source_ms = next_number(numbers);
+	p->event_ns = next_number(numbers);
+	p->partition = next_number(numbers);
+	p->next_offset = next_number(numbers);
+}
+
+static BfStatus
+read_columns(BfArena *a, const char *numbers, BfIngestPast *past, BfError *err)
+{
+	BfWatchedColumn c;
+
+	read_place(&numbers, &c.first);
+	read_place(&numbers, &c.last);
+	read_place(&numbers, &c.gap);
+	BF_DATA(err, c.first.next_offset >= 0 && c.last.next_offset >= 0 && c.gap.next_offset >= 0, -1,
+			"the offset of a column's event is negative");
+	while (*numbers == ':')
+	{
+		const BfWatchedColumn *known = past->columns;
+		const int32_t n = past->n_columns;
+
+		BF_DATA(err, n < COLUMNS_MAX, -1, "there are too many columns");
+		if ((n & (n - 1)) == 0)
+		{
+			BF_NEW(a, past->columns, 2 * n + 1, err);
+			for (int32_t i = 0; i < n; i++)
+				past->columns[i] = known[i];
+		}
+		c.id = (uint32_t) next_number(&numbers);
+		past->columns[past->n_columns++] = c;
+	}
+	return BF_OK;
+}
+
 static BfStatus
 read_word(BfArena *a, char *word, BfIngestOffsets *out, BfError *err)
 {
@@ -163,6 +240,10 @@ read_word(BfArena *a, char *word, BfIngestOffsets *out, BfError *err)
 		past->snapshot.end_ns = next_number(&numbers);
 		past->snapshot.change_ns = next_number(&numbers);
 	}
+	else if (strncmp(word, ACCEPTED, strlen(ACCEPTED)) == 0)
+		past->snapshot.accepted_ns = next_number(&numbers);
+	else if (strncmp(word, COLUMNS, strlen(COLUMNS)) == 0)
+		return read_columns(a, numbers, past, err);
 	else if (strncmp(word, KEYS, strlen(KEYS)) == 0)
 		return read_trust(a, numbers, past, err);
 	else if (strncmp(word, LAST, strlen(LAST)) == 0)

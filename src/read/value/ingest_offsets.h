@@ -9,6 +9,9 @@
  *
  *   truncated@<partition>:<timestamp>:<lsn>:<event time>   the last truncate among partitions
  *   snapshot@<oldest>:<first>:<row>:<end>:<change>         the times of BfIngestSnapshot
+ *   accepted@<first>                                       the snapshot that may lack its end
+ *   columns@<first>:<last>:<gap>:<id>:<id>...              BfWatchedColumns with the same places,
+ *                                                          each of which has four numbers
  *   keys@<partition>:<excess>:<hash>:<hash>...             for each partition with doubted keys
  *   last@<letters>                                         each partition's BfEventLast, or -
  *   expired@<time>:<rule>                                  what the table's retention has deleted
@@ -33,10 +36,11 @@ typedef struct BfIngestTruncate
 typedef struct BfIngestSnapshot
 {
 	int64_t oldest_ns;
-	int64_t first_ns;  /* a snapshot's first row, until the owner accepts the snapshot as it is */
-	int64_t row_ns;	   /* a row of a snapshot that is not its last */
-	int64_t end_ns;	   /* a snapshot's last row */
-	int64_t change_ns; /* any other event */
+	int64_t first_ns;	 /* a snapshot's first row */
+	int64_t row_ns;		 /* a row of a snapshot that is not its last */
+	int64_t end_ns;		 /* a snapshot's last row */
+	int64_t change_ns;	 /* any other event */
+	int64_t accepted_ns; /* the first row of the snapshot that the owner has accepted as it is */
 } BfIngestSnapshot;
 
 /* Does a snapshot lack its last row? Debezium marks the only row of its first table as the first
@@ -44,8 +48,27 @@ typedef struct BfIngestSnapshot
 static inline bool
 bf_ingest_snapshot_is_open(const BfIngestSnapshot *s)
 {
-	return s->first_ns > s->end_ns && (s->oldest_ns < s->first_ns || s->row_ns > s->first_ns);
+	return s->first_ns > s->end_ns && s->first_ns != s->accepted_ns &&
+		   (s->oldest_ns < s->first_ns || s->row_ns > s->first_ns);
 }
+
+/* Where an event stands among those of its topic. All zero: there is no such event. */
+typedef struct BfEventPlace
+{
+	int64_t source_ms;
+	int64_t event_ns;
+	int64_t partition;
+	int64_t next_offset;
+} BfEventPlace;
+
+/* The events that have and that lack a column's member (source_columns.h). */
+typedef struct BfWatchedColumn
+{
+	uint32_t id;
+	BfEventPlace first; /* that has it */
+	BfEventPlace last;
+	BfEventPlace gap; /* the first that lacks it after `first`, or else the last that lacks it */
+} BfWatchedColumn;
 
 /* What the ingested records mean for those that follow. */
 typedef struct BfIngestPast
@@ -54,6 +77,8 @@ typedef struct BfIngestPast
 	BfIngestSnapshot snapshot;
 	int32_t n_trust; /* partitions beyond are without doubt */
 	BfEventTrust *trust;
+	int32_t n_columns;
+	BfWatchedColumn *columns;
 	bool has_schema_ids;
 	int64_t schema_ids[2];
 	/* A retention has deleted the rows before this time. `expiry_rule` is its age in seconds; 0:

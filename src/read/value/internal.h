@@ -357,6 +357,7 @@ extern BfStatus bfi_doubt_scale(const BfiMemberColumn *c, BfError *err) BF_MUST_
 /* ---- survey.c ---- */
 
 #define BFI_SURVEY_SHAPES 32
+#define BFI_NO_TIME (INT64_MAX - 1)
 
 typedef struct BfiSurvey
 {
@@ -366,10 +367,20 @@ typedef struct BfiSurvey
 	BfiPath *paths;			 /* by field: that one, or the former name that the row has */
 	int32_t *chosen;		 /* by field: the place of that name in `former_names`; -1: its own */
 	bool has_former_names;
-	int64_t time_ms; /* of the row, if members are ignored or have former names */
+	int64_t time_ms; /* of a change event's row, or if members are ignored or have former names */
 	bool reads_all;	 /* a column has the whole row */
 	uint64_t shapes[BFI_SURVEY_SHAPES];
+	uint64_t shape; /* of the last row: a hash of its members' names and their meanings */
+	int32_t n_states;
+	uint8_t *states; /* BfEventMember, for rows of `states_shape` */
+	uint64_t states_shape;
 } BfiSurvey;
+
+/* In a list of names, a time in milliseconds behind a name tells until when it had that meaning.
+ * Returns BFI_NO_TIME for an item that is a name, or NULL. */
+extern int64_t bfi_listed_time(const char *item);
+/* The number of bytes with a BfEventMember behind a BfEvent. */
+extern int32_t bfi_event_n_states(const BfValueSpec *spec);
 
 extern BfStatus bfi_survey_init(BfArena *a, const BfValueSpec *spec, const BfValueSurvey *to,
 								BfiSurvey *s, BfError *err) BF_MUST_CHECK;
@@ -381,6 +392,8 @@ extern void bfi_survey_names(BfiSurvey *s, const BfiSource *value);
 extern bool bfi_survey_is_taken(const BfiSurvey *s, int32_t field);
 /* Reports the unread members of the source's row, or refuses them in a change event. */
 extern BfStatus bfi_survey_row(BfiSurvey *s, BfiSource *value, BfError *err) BF_MUST_CHECK;
+/* After that call, tells which members a change event's row has. */
+extern void bfi_survey_states(BfiSurvey *s, const BfiSource *value, uint8_t *states);
 /* The row lacks the column's member. Fails if it may have it under another name. */
 extern BfStatus
 bfi_survey_absent(const BfiSurvey *s, const BfiMemberColumn *c, BfError *err) BF_MUST_CHECK;

@@ -105,7 +105,8 @@ extern BfStatus bfi_proto_indexed(const BfiProtoSchema *s, BfView *value, const 
 								  BfError *err) BF_MUST_CHECK;
 /* Appends to `out` the fields that are wanted (a flag for each member; NULL: all). One whose type
  * is missing is no fault of the bytes: BF_ERR_VALUE. */
-extern BfStatus bfi_proto_json(BfArena *scratch, const BfiProtoType *type, const uint8_t *wanted,
-							   BfView bytes, BfBuffer *out, BfError *err) BF_MUST_CHECK;
+extern BfStatus
+bfi_proto_json(BfArena *scratch, const BfiProtoType *type, const uint8_t *wanted, bool spells_nulls,
+			   BfView bytes, BfBuffer *out, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -53,6 +53,7 @@ typedef struct Writing
 	BfArena *scratch;
 	BfBuffer *out;
 	const uint8_t *wanted; /* by field of the outermost message */
+	bool spells_nulls;	   /* as in BfValueEncoding */
 	int depth;
 } Writing;
 
@@ -321,20 +322,22 @@ static BfStatus
 put_members(Writing *w, const BfiProtoType *t, const Field *fields, BfError *err)
 {
 	bool bare = t->form == BFI_FORM_BARE;
+	const bool spells_nulls = w->spells_nulls && !bare && w->depth <= 2;
 	size_t empty = w->out->len + 1;
 
 	BF_TRY(bf_text_put(w->out, bare ? "" : "{", err));
 	for (int32_t i = 0; i < t->n_members; i++)
 	{
-		if ((fields[i].first == NULL && t->members[i].presence) ||
-			(w->depth == 1 && w->wanted != NULL && !w->wanted[i]))
+		const bool is_null = fields[i].first == NULL && t->members[i].presence;
+
+		if ((is_null && !spells_nulls) || (w->depth == 1 && w->wanted != NULL && !w->wanted[i]))
 			continue;
 		if (bare)
 			return put_field(w, &t->members[i], &fields[i], err);
 		BF_TRY(put_comma(w->out, empty, err));
 		BF_TRY(bf_text_name(w->out, t->members[i].name, err));
-		BF_TRY(bf_text_put(w->out, ":", err));
-		if (put_field(w, &t->members[i], &fields[i], err) != BF_OK)
+		BF_TRY(bf_text_put(w->out, is_null ? ":null" : ":", err));
+		if (!is_null && put_field(w, &t->members[i], &fields[i], err) != BF_OK)
 			return bf_error_column(err, t->members[i].name);
 	}
 	return bf_text_put(w->out, bare ? "null" : "}", err);
@@ -359,11 +362,11 @@ put_message(Writing *w, const BfiProtoType *t, const Occurrence *pieces, bool in
 }
 
 BfStatus
-bfi_proto_json(BfArena *scratch, const BfiProtoType *type, const uint8_t *wanted, BfView bytes,
-			   BfBuffer *out, BfError *err)
+bfi_proto_json(BfArena *scratch, const BfiProtoType *type, const uint8_t *wanted, bool spells_nulls,
+			   BfView bytes, BfBuffer *out, BfError *err)
 {
-	return put_message(&(Writing){scratch, out, wanted, 0}, type, &(Occurrence){.bytes = bytes},
-					   false, err);
+	return put_message(&(Writing){scratch, out, wanted, spells_nulls, 0}, type,
+					   &(Occurrence){.bytes = bytes}, false, err);
 }
 
 /* A count and as many indexes, all zigzag; a count of 0 stands for the first message. */

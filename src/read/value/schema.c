@@ -116,6 +116,6 @@ bf_value_schema_json(const BfValueSchema *s, BfArena *scratch, BfValueNames *nam
 	BF_ASSERT(message != NULL);
 	if (names != NULL && names->type != message)
 		BF_TRY(flag_fields(names, message, err));
-	return bfi_proto_json(scratch, message, names != NULL ? names->flags->data : NULL, value,
-						  out.text, err);
+	return bfi_proto_json(scratch, message, names != NULL ? names->flags->data : NULL,
+						  s->encoding->spells_nulls, value, out.text, err);
 }

@@ -19,7 +19,6 @@
 
 #define LISTED_BYTES_MAX 160
 #define TIME_DIGITS 13
-#define NO_TIME (INT64_MAX - 1)
 #define OWN_NAME (-1)
 #define RENAMES_IN_CHAIN_MAX 8
 
@@ -42,11 +41,22 @@ reads_whole_row(const BfiPath *p)
 	return p->n_steps == 0 || strcmp(last, "after") == 0;
 }
 
+int32_t
+bfi_event_n_states(const BfValueSpec *spec)
+{
+	int32_t n = spec->schema.n_fields;
+
+	for (char *const *item = spec->ignored_members; item != NULL && *item != NULL; item++)
+		n++;
+	return n;
+}
+
 BfStatus
 bfi_survey_init(BfArena *a, const BfValueSpec *spec, const BfValueSurvey *to, BfiSurvey *s,
 				BfError *err)
 {
-	*s = (BfiSurvey){.spec = spec, .to = to};
+	*s = (BfiSurvey){.spec = spec, .to = to, .n_states = bfi_event_n_states(spec)};
+	BF_NEW(a, s->states, s->n_states, err);
 	BF_NEW(a, s->own, spec->schema.n_fields, err);
 	BF_NEW(a, s->paths, spec->schema.n_fields, err);
 	BF_NEW(a, s->chosen, spec->schema.n_fields, err);
@@ -75,9 +85,8 @@ bfi_survey_time(BfiSurvey *s, const BfiSource *value, int64_t record_ms)
 		s->time_ms = record_ms;
 }
 
-/* In a list of names, a time in milliseconds behind a name tells until when it had that meaning. */
-static int64_t
-time_in(const char *item)
+int64_t
+bfi_listed_time(const char *item)
 {
 	int64_t ms;
 
@@ -85,13 +94,13 @@ time_in(const char *item)
 				   bf_ascii_number((const uint8_t *) item, TIME_DIGITS, INT64_MAX, &ms) ==
 					   TIME_DIGITS
 			   ? ms
-			   : NO_TIME;
+			   : BFI_NO_TIME;
 }
 
 static bool
 has_passed(const BfiSurvey *s, const char *item)
 {
-	return s->time_ms > time_in(item);
+	return s->time_ms > bfi_listed_time(item);
 }
 
 /* Did the name belong, at the row's time, to a column that was dropped later? */
@@ -99,8 +108,8 @@ static bool
 is_dropped(const BfiSurvey *s, const char *member)
 {
 	for (char *const *name = s->spec->ignored_members; name != NULL && *name != NULL; name++)
-		if (bf_ascii_same(*name, member) && time_in(name[1]) != NO_TIME && s->time_ms >= 0 &&
-			!has_passed(s, name[1]))
+		if (bf_ascii_same(*name, member) && bfi_listed_time(name[1]) != BFI_NO_TIME &&
+			s->time_ms >= 0 && !has_passed(s, name[1]))
 			return true;
 	return false;
 }
@@ -181,7 +190,7 @@ oldest_name(const BfiSurvey *s, int32_t f)
 static int64_t
 taken_at(const BfiSurvey *s, int32_t f, int32_t i)
 {
-	return i == OWN_NAME ? INT64_MAX : time_in(name_at(s, f, i + 1));
+	return i == OWN_NAME ? INT64_MAX : bfi_listed_time(name_at(s, f, i + 1));
 }
 
 static bool
@@ -202,9 +211,9 @@ may_read(const BfiSurvey *s, const BfJsonNode *row, int32_t f, int32_t i, int32_
 {
 	const char *name = name_at(s, f, i);
 
-	if (time_in(name) != NO_TIME || bfi_json_member(row, name) == NULL)
+	if (bfi_listed_time(name) != BFI_NO_TIME || bfi_json_member(row, name) == NULL)
 		return false;
-	if (taken_at(s, f, i) >= NO_TIME)
+	if (taken_at(s, f, i) >= BFI_NO_TIME)
 		return !is_dropped(s, name);
 	if (s->time_ms <= taken_at(s, f, i))
 		return true;
@@ -304,7 +313,7 @@ refuse_unread(const BfiSurvey *s, BfiSource *value, const BfJsonNode *row, const
 BfStatus
 bfi_survey_row(BfiSurvey *s, BfiSource *value, BfError *err)
 {
-	const BfJsonNode *row = s->reads_all ? NULL : row_of(value);
+	const BfJsonNode *row = row_of(value);
 	uint64_t shape = 0;
 
 	if (row == NULL)
@@ -315,7 +324,8 @@ bfi_survey_row(BfiSurvey *s, BfiSource *value, BfError *err)
 		shape += has_passed(s, *item);
 	if (s->has_former_names)
 		shape = bf_hash(shape, s->chosen, (size_t) s->spec->schema.n_fields * sizeof *s->chosen);
-	if (s->shapes[shape % BFI_SURVEY_SHAPES] == shape)
+	s->shape = shape;
+	if (s->reads_all || s->shapes[shape % BFI_SURVEY_SHAPES] == shape)
 		return BF_OK;
 	if (s->spec->envelope != BF_ENVELOPE_NONE)
 		BF_TRY(refuse_unread(s, value, row, "the change event has members",
@@ -328,6 +338,51 @@ bfi_survey_row(BfiSurvey *s, BfiSource *value, BfError *err)
 		if (!is_read(s, m->name))
 			BF_TRY(s->to->unread(s->to->arg, m->name, err));
 	return BF_OK;
+}
+
+static uint8_t
+state_of_column(const BfiSurvey *s, const BfJsonNode *row, int32_t f)
+{
+	if (s->paths[f].n_steps != 1 || s->spec->members[f].of_key)
+		return 0;
+	return bfi_json_member(row, s->paths[f].steps) != NULL && !bfi_survey_is_taken(s, f)
+			   ? BF_MEMBER_PRESENT
+			   : BF_MEMBER_ABSENT;
+}
+
+/* A row tells of a dropped column only until its DROP, and after that of an earlier namesake. */
+static uint8_t
+state_of_dropped(const BfiSurvey *s, const BfJsonNode *row, char *const *item)
+{
+	const int64_t dropped_ms = bfi_listed_time(item[1]);
+
+	if (dropped_ms == BFI_NO_TIME || has_passed(s, item[1]))
+		return 0;
+	for (char *const *other = s->spec->ignored_members; *other != NULL; other++)
+		if (bf_ascii_same(*other, *item) && bfi_listed_time(other[1]) < dropped_ms &&
+			!has_passed(s, other[1]))
+			return 0;
+	for (int32_t f = 0; f < s->spec->schema.n_fields; f++)
+		if ((s->states[f] & BF_MEMBER_PRESENT) != 0 && bf_ascii_same(s->paths[f].steps, *item))
+			return BF_MEMBER_ABSENT;
+	return bfi_json_member(row, *item) != NULL ? BF_MEMBER_PRESENT : BF_MEMBER_ABSENT;
+}
+
+/* A document of MongoDB is a string, or has the member "_id" if it is flattened. */
+void
+bfi_survey_states(BfiSurvey *s, const BfiSource *value, uint8_t *states)
+{
+	const BfJsonNode *row = row_of(value);
+	const int32_t n_fields = s->spec->schema.n_fields;
+
+	if (row == NULL || (value->changed == NULL && bfi_json_member(row, "_id") != NULL))
+		return;
+	for (int32_t i = 0; s->shape != s->states_shape && i < s->n_states; i++)
+		s->states[i] = i < n_fields
+						   ? state_of_column(s, row, i)
+						   : state_of_dropped(s, row, &s->spec->ignored_members[i - n_fields]);
+	s->states_shape = s->shape;
+	memcpy(states, s->states, (size_t) s->n_states);
 }
 
 /* Records of one schema all have the same members, so there a new one can replace another. */

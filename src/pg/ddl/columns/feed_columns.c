@@ -10,21 +10,26 @@
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
 #include "utils/rel.h"
+#include "utils/snapmgr.h"
 
+#include "read/value/source_columns.h"
+#include "pg/catalog/catalog.h"
 #include "pg/catalog/feeds.h"
 #include "pg/convert/typemap.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/ddl/tables/defaults.h"
 #include "pg/scan/source/log_tables.h"
+#include "pg/server/encoding.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
+#include "pg/table/table.h"
 
 #define TIME_DIGITS 13
 
-static char *
-time_now(void)
+static int64
+now_ms(void)
 {
-	return psprintf(INT64_FORMAT, bifang_host()->now_us(bifang_host()) / 1000);
+	return bifang_host()->now_us(bifang_host()) / 1000;
 }
 
 static bool
@@ -62,7 +67,7 @@ list_with_time(const char *list, const char *name)
 		const char *item = list_nth(items, i);
 
 		if (strcmp(item, name) == 0 && (rest == NULL || !is_time(list_nth(items, i + 1))))
-			rest = list_with(time_now(), rest);
+			rest = list_with(psprintf(INT64_FORMAT, now_ms()), rest);
 		rest = list_with(item, rest);
 	}
 	return rest;
@@ -107,6 +112,33 @@ rename_in_feed(const BifangOptions *feed, AttrNumber attnum, const char *column)
 	CommandCounterIncrement();
 }
 
+static void
+rename_in_mark(const BifangOptions *feed, const char *column, const char *new_name,
+			   int64 dropped_ms)
+{
+	const uint32 id = bf_source_column_id(bifang_to_utf8(column), 0);
+	const uint32 new_id = bf_source_column_id(bifang_to_utf8(new_name), dropped_ms);
+	BifangOptions table;
+	BifangLakeTable row;
+	BifangFeedState state;
+	BifangFeedMark mark;
+
+	bifang_options_get(bifang_feed_target_oid(feed), &table);
+	if (feed->envelope == BF_ENVELOPE_NONE || !bifang_options_own(&table) ||
+		!bifang_catalog_lookup(&table, SnapshotSelf, &row))
+		return;
+	(void) bifang_lock_feeds(row.id, true);
+	state = bifang_feed_state(row.id, feed->topic, NULL);
+	mark = bifang_feed_mark_parse(state.offsets, feed->topic);
+	if (mark.past.n_columns == 0)
+		return;
+	for (BfWatchedColumn *c = mark.past.columns; c < mark.past.columns + mark.past.n_columns; c++)
+		c->id = c->id == id ? new_id : c->id == new_id ? id : c->id;
+	state.offsets = bifang_feed_mark_text(&mark);
+	bifang_feed_state_store(&state);
+	CommandCounterIncrement();
+}
+
 void
 bifang_feed_columns_rename(Oid relid, const char *column)
 {
@@ -119,7 +151,10 @@ void
 bifang_feed_columns_take_name(Oid relid, const char *column, const char *new_name)
 {
 	bifang_foreach (const BifangOptions, feed, bifang_feeds_of(relid, true))
+	{
 		take_name(feed->relid, get_attnum(feed->relid, column), new_name);
+		rename_in_mark(feed, column, new_name, 0);
+	}
 }
 
 /* A cast may depend on settings, as that of a date to a timestamptz does. */
@@ -187,20 +222,25 @@ follow_new_column(const AlterTableStmt *command, Relation table, AttrNumber attn
 
 /* In later events, the name is that of a new column. */
 static void
-ignore_member(Oid feed, const char *name)
+ignore_member(Oid feed, const char *name, int64 dropped_ms)
 {
 	const char *others = bifang_table_option(feed, "ignored_members");
 
 	bifang_set_table_option(feed, "ignored_members",
-							list_with(name, list_with(time_now(), others)));
+							list_with(name, list_with(psprintf(INT64_FORMAT, dropped_ms), others)));
 }
 
 void
 bifang_feed_columns_drop(Oid relid, const char *column)
 {
+	const int64 dropped_ms = now_ms();
+
 	bifang_foreach (const BifangOptions, feed, bifang_feeds_of(relid, true))
 		if (feed->envelope != BF_ENVELOPE_NONE)
-			ignore_member(feed->relid, column);
+		{
+			ignore_member(feed->relid, column, dropped_ms);
+			rename_in_mark(feed, column, column, dropped_ms);
+		}
 	CommandCounterIncrement();
 }
 

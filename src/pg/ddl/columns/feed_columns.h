@@ -6,6 +6,8 @@
  *   ADD      a feed of change events gets the stored rows' value as the option if_absent
  *            after either, a former name that is in use again gets the time behind it
  *   DROP     a feed of change events gets the name and the time in its option ignored_members
+ *
+ * After RENAME and DROP, the feeds' marks know the column by another id (source_columns.h).
  */
 #ifndef BIFANG_PG_DDL_COLUMNS_FEED_COLUMNS_H
 #define BIFANG_PG_DDL_COLUMNS_FEED_COLUMNS_H

@@ -13,10 +13,14 @@
 #include "utils/timestamp.h"
 
 #include "read/value/event_pass.h"
+#include "read/value/source_columns.h"
 #include "pg/dml/apply/key_changes.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/scan/read/kind.h"
 #include "pg/scan/source/log_tables.h"
+#include "pg/server/encoding.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
 
 /* One pass over the feed's records. */
 typedef struct Pass
@@ -28,6 +32,7 @@ typedef struct Pass
 	TupleTableSlot *old_key;
 	BfEventPass seen;
 	BfSnapshotPass snapshots;
+	BfColumnWatch columns;
 	bool has_key; /* the table has */
 	BifangExpiry expiry;
 	bool reaches_back;			   /* it reads from the time of that truncate */
@@ -40,8 +45,8 @@ typedef struct Change
 {
 	BfEvent event;
 	int32 partition;
-	const char *lacking;
-	BfView key; /* of a record without a row */
+	const uint8 *states; /* BfEventMember */
+	BfView key;			 /* of a record without a row */
 } Change;
 
 bool
@@ -130,7 +135,7 @@ current_change(BifangScan *s)
 	const Pointer value = DatumGetPointer(columns[n - 1].values[bifang_scan_slice(s)->row]);
 	const char *bytes = VARDATA_ANY(value);
 	Change c = {.partition = bifang_scan_unit(s)->source->partition,
-				.lacking = bytes + sizeof c.event};
+				.states = (const uint8 *) bytes + sizeof c.event};
 
 	memcpy(&c.event, bytes, sizeof c.event);
 	c.key = (BfView){(const uint8 *) bytes + VARSIZE_ANY_EXHDR(value) - c.event.key_bytes,
@@ -140,7 +145,7 @@ current_change(BifangScan *s)
 
 /* Returns the columns for which the record has a placeholder. */
 static Bitmapset *
-load_row(const Pass *p, const char *lacking)
+load_row(const Pass *p, const uint8 *states)
 {
 	const int32 row = bifang_scan_slice(p->scan)->row;
 	int32 n;
@@ -151,7 +156,7 @@ load_row(const Pass *p, const char *lacking)
 	for (const BifangColumn *c = columns; c < columns + n - 1; c++)
 	{
 		AttrNumber attnum = p->e->attnums[c->attnum];
-		bool lacks = c->kind == BIFANG_FROM_FIELD && lacking[c->number] != 0;
+		bool lacks = c->kind == BIFANG_FROM_FIELD && (states[c->number] & BF_MEMBER_UNCHANGED) != 0;
 
 		p->row->tts_values[attnum - 1] = c->values[row];
 		p->row->tts_isnull[attnum - 1] = c->isnull[row];
@@ -195,6 +200,33 @@ refuse_snapshot(const BifangEvents *e, const Change *c)
 			 errhint("Set option \"snapshots\" of \"%s\" to 'replace' if a snapshot has all rows "
 					 "of the table, or else to 'merge'.",
 					 get_rel_name(e->feed->relid))));
+}
+
+void
+bifang_events_check_first_row(const BifangEvents *e)
+{
+	if (e->lacks_first_row)
+		ereport(ERROR,
+				(errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
+				 errmsg("a snapshot in topic \"%s\" has no first row", e->feed->topic),
+				 errdetail("Among several partitions, only that row's mark tells which rows the "
+						   "snapshot replaces."),
+				 errhint("Try again later. If the connector marks no first row, call "
+						 "bifang.seek_feed() with the time at which the snapshot began, and delete "
+						 "all rows from ONLY \"%s\", both in one transaction.",
+						 RelationGetRelationName(e->table))));
+}
+
+static void
+watch_columns(Pass *p, const Change *c)
+{
+	BfError err;
+
+	if (bf_column_watch_note(&p->columns, c->partition, &c->event, c->states, &err) == BF_OK)
+		return;
+	(void) bf_error_object(
+		&err, psprintf("%s-%d", bifang_to_utf8(p->e->feed->topic), p->columns.bad_partition));
+	bifang_report(&err);
 }
 
 /* ---- changes ---- */
@@ -251,8 +283,10 @@ end_snapshots(Pass *p)
 	const BfSnapshotPass *s = &p->snapshots;
 
 	p->e->past.snapshot = s->now;
-	if (p->e->feed->snapshots == BF_SNAPSHOTS_REPLACE && !has_one_partition(p) &&
-		bf_snapshot_has_one_row(s) &&
+	if (p->e->feed->snapshots != BF_SNAPSHOTS_REPLACE || has_one_partition(p))
+		return;
+	p->e->lacks_first_row = bf_snapshot_lacks_first_row(s);
+	if (bf_snapshot_has_one_row(s) &&
 		!bf_event_is_truncated(&p->seen, &p->e->past.truncate, s->end_partition, &s->end))
 		begin_snapshot(p, s->end_partition, &s->end);
 }
@@ -305,7 +339,7 @@ put_change(Pass *p, const BifangEventRow *c)
 static void
 apply_change(Pass *p, const Change *read)
 {
-	BifangEventRow c = {read->event, read->partition, p->row, NULL, load_row(p, read->lacking)};
+	BifangEventRow c = {read->event, read->partition, p->row, NULL, load_row(p, read->states)};
 
 	if (c.event.kind == BF_EVENT_OLD_KEY)
 	{
@@ -352,6 +386,8 @@ take_change(Pass *p)
 	e->n_changes += !e->rereading && counts && kind != BF_EVENT_OLD_KEY;
 	if (counts && e->feed->envelope != BF_ENVELOPE_NONE)
 		bf_snapshot_note(&p->snapshots, c.partition, has_one_partition(p), &c.event);
+	if (kind == BF_EVENT_ROW && !e->rereading)
+		watch_columns(p, &c);
 	counts = counts && !is_truncated(p, &c);
 	if (counts && kind == BF_EVENT_TRUNCATE && !p->reaches_back)
 		take_truncate(p, c.partition, c.event.order, c.event.entry);
@@ -399,11 +435,18 @@ read_pass(Pass *p)
 		w->kind->feed->reach_back(
 			w, bifang_scan_options(scan),
 			Max(e->past.truncate.order.timestamp_ms - BF_EVENT_DISORDER_MS, 0));
+	if (!e->rereading)
+		BIFANG_CALL(bf_column_watch_begin,
+					bifang_arena(bifang_scan_context(scan), "columns", BIFANG_ARENA_MAX_METADATA),
+					bifang_records_spec(scan), &e->past, &p->columns);
 	(void) visit_changes(p, take_change);
 	bifang_scan_stop(scan);
 	if (!e->rereading)
 	{
 		end_snapshots(p);
+		e->past.n_columns = p->columns.n;
+		e->past.columns = p->columns.columns;
+		e->past = bifang_feed_past_copy(&e->past);
 		w->at_end(w);
 	}
 	bifang_scan_free(scan);
@@ -424,6 +467,8 @@ read_again(Pass *p, const BifangFeedPast *marked)
 	p->e->past = bifang_feed_past_copy(marked);
 	p->e->past.truncate = first_pass.truncate;
 	p->e->past.snapshot = first_pass.snapshot;
+	p->e->past.n_columns = first_pass.n_columns;
+	p->e->past.columns = first_pass.columns;
 	p->snapshots = (BfSnapshotPass){marked->snapshot, marked->snapshot};
 	p->e->rereading = true;
 	read_pass(p);
@@ -468,7 +513,7 @@ has_moved_key(Pass *p)
 
 	if (!bf_event_has_key(c.event.kind))
 		return false;
-	bms_free(load_row(p, c.lacking));
+	bms_free(load_row(p, c.states));
 	return bifang_delta_has_elsewhere(p->e->delta, c.partition, p->row);
 }
 

@@ -99,6 +99,7 @@ read_feeds(BifangOverlay *o, Relation table, Snapshot snap, Oid userid)
 		(void) bifang_feed_mark(e.feed, snap, &mark);
 		e.past = mark.past;
 		bifang_events_read(&e);
+		bifang_events_check_first_row(&e);
 		bifang_feed_check_snapshot(e.feed, &e.past);
 	}
 }

@@ -24,7 +24,7 @@
 
 /* The child is not locked, so it may be gone. */
 static bool
-has_snapshots_option(Oid child)
+has_envelope(Oid child)
 {
 	HeapTuple tuple = SearchSysCache1(FOREIGNTABLEREL, ObjectIdGetDatum(child));
 	bool is_null;
@@ -34,19 +34,19 @@ has_snapshots_option(Oid child)
 	if (tuple == NULL)
 		return false;
 	options = SysCacheGetAttr(FOREIGNTABLEREL, tuple, Anum_pg_foreign_table_ftoptions, &is_null);
-	found = !is_null && bifang_option_given(untransformRelOptions(options), "snapshots") != NULL;
+	found = !is_null && bifang_option_given(untransformRelOptions(options), "envelope") != NULL;
 	ReleaseSysCache(tuple);
 	return found;
 }
 
 /* The readers of other tables take no lock on a feed. */
 static bool
-may_replace_rows(Oid relid)
+may_get_snapshots(Oid relid)
 {
 	if (get_rel_relkind(relid) != RELKIND_FOREIGN_TABLE)
 		return false;
 	bifang_foreach_oid (child, find_inheritance_children(relid, NoLock))
-		if (has_snapshots_option(child))
+		if (has_envelope(child))
 			return true;
 	return false;
 }
@@ -54,13 +54,13 @@ may_replace_rows(Oid relid)
 static void
 check_table(Oid relid, Snapshot snap)
 {
-	if (!may_replace_rows(relid))
+	if (!may_get_snapshots(relid))
 		return;
 	bifang_foreach (const BifangOptions, feed, bifang_feeds_of(relid, true))
 	{
 		BifangFeedMark mark;
 
-		if (feed->snapshots == BF_SNAPSHOTS_REPLACE && bifang_feed_mark(feed, snap, &mark))
+		if (feed->envelope != BF_ENVELOPE_NONE && bifang_feed_mark(feed, snap, &mark))
 			bifang_feed_check_snapshot(feed, &mark.past);
 	}
 }

@@ -254,7 +254,7 @@ bifang_feeds_accept_marks(int64 table_id)
 		BfIngestSnapshot *snapshot = &mark.past.snapshot;
 
 		if (bf_ingest_snapshot_is_open(snapshot))
-			snapshot->first_ns = 0;
+			snapshot->accepted_ns = snapshot->first_ns;
 		else if (!mark.past.is_outdated && mark.past.n_skipped < BIFANG_SKIPPED_ALERT)
 			continue;
 		mark.past.is_outdated = false;

@@ -117,7 +117,7 @@ ends_snapshot(const BifangFeedRun *r, const BfIngestSnapshot *now)
 {
 	const BfIngestSnapshot *before = &r->tally.past.snapshot;
 
-	return r->a->feed->snapshots == BF_SNAPSHOTS_REPLACE && !bf_ingest_snapshot_is_open(now) &&
+	return r->a->feed->snapshots != BF_SNAPSHOTS_MERGE && !bf_ingest_snapshot_is_open(now) &&
 		   (bf_ingest_snapshot_is_open(before) || now->row_ns != before->row_ns ||
 			now->end_ns != before->end_ns);
 }
@@ -168,9 +168,10 @@ apply_changes(BifangFeedRun *r, Relation rel, Snapshot snap)
 	bifang_events_read(&e);
 	await_other_halves(r, e.lone_halves);
 	if (r->is_partial && r->intake->n > 1 &&
-		(ends_snapshot(r, &e.past.snapshot) ||
+		(e.lacks_first_row || ends_snapshot(r, &e.past.snapshot) ||
 		 (bifang_key_attnums(rel) != NIL && bifang_events_rest_has_moved_key(&e))))
 		ask_for_all(r);
+	bifang_events_check_first_row(&e);
 	r->is_rereading = NULL;
 	bifang_delta_write(e.delta);
 	return e;

@@ -44,6 +44,8 @@ keep_past(const BifangFeedMark *from, BifangFeedMark *to)
 {
 	to->past.expired_before = from->past.expired_before;
 	to->past.expiry_rule = from->past.expiry_rule;
+	to->past.n_columns = from->past.n_columns;
+	to->past.columns = from->past.columns;
 	for (int32 p = 0; p < Min(from->past.n_trust, Min(from->n, to->n)); p++)
 		if (to->offsets[p] >= from->offsets[p])
 			*bifang_feed_trust(&to->past, p) = from->past.trust[p];

@@ -110,6 +110,12 @@ bifang_records_as_changes(BifangScan *s, const List *key)
 	MemoryContextSwitchTo(old);
 }
 
+const BfValueSpec *
+bifang_records_spec(const BifangScan *s)
+{
+	return ((const BifangRecords *) s->work->own)->values;
+}
+
 void
 bifang_records_continue(const BifangWorklist *w, const int64 *schema_ids)
 {

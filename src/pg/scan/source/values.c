@@ -18,6 +18,7 @@
 #include "utils/typcache.h"
 
 #include "read/value/registry_cache.h"
+#include "read/value/source_columns.h"
 #include "options/members.h"
 #include "pg/catalog/feeds.h"
 #include "pg/convert/clock.h"
@@ -178,6 +179,15 @@ set_absent_value(BfValueMember *m, const char *option, Node *default_expr)
 						  "bifang.create_feed() makes. Or set the column option \"if_absent\".";
 }
 
+static void
+expect_in_events(BfValueMember *m, Form_pg_attribute att)
+{
+	m->column_id = bf_source_column_id(bifang_to_utf8(NameStr(att->attname)), 0);
+	if (att->attnotnull && m->if_absent == NULL && m->absence_hint == NULL)
+		m->absence_hint = "If the source has dropped the column, drop it in the lake table too. "
+						  "Otherwise set the column option \"if_absent\".";
+}
+
 /* A column "value" with room for a document is meant to have all of it, and so is a text that
  * stands alone. A key whose format is given is meant too. */
 static void
@@ -269,6 +279,10 @@ add_members(BfValueSpec *spec, const BifangOptions *o, Relation rel)
 							errhint("Use option \"member\" instead of \"column_name\".")));
 		names = lappend(names, makeString(name));
 		m = member_of(o, att, &co);
+		if (co.may_be_absent && o->envelope == BF_ENVELOPE_NONE)
+			ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_OPTION_NAME),
+							errmsg("option \"may_be_absent\" needs option \"envelope\""),
+							errhint("Drop the option of column \"%s\".", NameStr(att->attname))));
 		if (m.path == NULL &&
 			(co.unit != BF_UNIT_NONE || co.base64_scale != NULL || co.if_absent != NULL))
 			ereport(
@@ -286,6 +300,8 @@ add_members(BfValueSpec *spec, const BifangOptions *o, Relation rel)
 		set_absent_value(&m, co.if_absent,
 						 o->feeds_parent && att->attgenerated == '\0' ? default_of_feed(o, rel, att)
 																	  : NULL);
+		if (o->envelope != BF_ENVELOPE_NONE && att->attinhcount > 0 && !co.may_be_absent)
+			expect_in_events(&m, att);
 		Assert(spec->schema.n_fields > spec->reason_field);
 		f->name = name;
 		set_type(f, att);
@@ -363,7 +379,8 @@ bifang_values_source(const BifangOptions *o, bool of_key)
 	const char *message = of_key ? o->key_message : o->value_message;
 	BfValueSource s = {.encoding = {of_key ? o->key : o->value,
 									of_key ? o->key_framing : o->value_framing,
-									message != NULL ? pstrdup(bifang_to_utf8(message)) : NULL},
+									message != NULL ? pstrdup(bifang_to_utf8(message)) : NULL,
+									!of_key && o->envelope != BF_ENVELOPE_NONE},
 					   .schemas = schemas != NULL ? pstrdup(bifang_to_utf8(schemas)) : NULL,
 					   .is_key = of_key,
 					   .mends_text = o->invalid_text == BF_INVALID_TEXT_REPLACE,
@@ -436,6 +453,7 @@ bifang_values_spec(const BifangOptions *o, const BfSchema *log, int32 value_fiel
 						  .zone_dir = bifang_zone_dir(),
 						  .envelope = o->envelope,
 						  .is_feed = o->feeds_parent,
+						  .has_whole_rows = o->envelope != BF_ENVELOPE_NONE && !o->may_be_absent,
 						  .has_fixed_scales = o->fixed_scales,
 						  .ignored_members = names_in("ignored_members", o->ignored_members)};
 	memcpy(spec->schema.fields, log->fields, (Size) log->n_fields * sizeof *log->fields);

@@ -87,7 +87,7 @@ for my $bad ([ '{"ts_ms": 1}', 'no member "op"' ], [ event('x', $key), 'is not c
 	like(sql(q{TABLE d; SELECT bifang.seek_feed('d_topic', at => 'infinity')}), qr/bad record at offset \d+: .*\Q$bad->[1]\E/, "a bad event: $bad->[1]");
 }
 
-is(sql('ALTER FOREIGN TABLE d ADD j jsonb') . send_to('d', map { [ $key, event('c', row_of(@{$_})) ] } [ 6, 1, '"j": "{\\"a\\": 1}"' ], [ 7, 1, '"j": "text"' ])
+is(sql('ALTER FOREIGN TABLE d ADD j jsonb') . send_to('d', map { [ $key, event('c', row_of(@{$_})) ] } [ 6, 1, $whole . ', "j": "{\\"a\\": 1}"' ], [ 7, 1, $whole . ', "j": "text"' ])
 	. sql('SELECT j FROM d WHERE id > 5 ORDER BY id'), qq({"a": 1}\n"text"), 'JSON in a string, without a schema');
 
 my $row_type = '{"type": "record", "name": "Value", "fields": [{"name": "id", "type": "int"}, {"name": "doc", "type": "string"}]}';

@@ -5,30 +5,15 @@ use MIME::Base64 qw(encode_base64);
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
-use Feeds qw(start_feeds sql fed send_to rows becomes event);
+use Feeds qw(start_feeds sql fed send_to rows becomes stops goes_on event);
 use Peer;
 
 my ($node, $session) = start_feeds('feed_migrations', timezone => 'UTC', 'bifang.worker_naptime' => 1);
 my $debezium = q{, value 'json', envelope 'debezium'};
+my $sparse = "$debezium, may_be_absent 'true'";
 my $unavailable = '__debezium_unavailable_value';
 
 sub changes { my ($op, @rows) = @_; return map { [ undef, event($op, $_) ] } @rows; }
-
-# Both a query and an ingest fail, and the error matches.
-sub stops
-{
-	my ($name, $records, $error, $what) = @_;
-
-	send_to($name, @{$records});
-	return is(scalar(grep { (outcome($node, $_))[2] =~ $error } "TABLE $name", "SELECT bifang.ingest('$name')"), 2, $what) || diag((outcome($node, "TABLE $name"))[2]);
-}
-
-sub goes_on
-{
-	my ($name, $statement, $expected, $what) = @_;
-
-	return is(sql($statement) . rows($name) . ' ' . sql("SELECT FROM bifang.ingest('$name')") . rows("ONLY $name"), "$expected $expected", $what);
-}
 
 sub typed
 {
@@ -82,14 +67,14 @@ sub reuses
 for my $is_change (0, 1)
 {
 	reuses("shift$is_change", $is_change, 'price int, price_new int', [ '{"id": 1, "price": 1, "price_new": 100}', '{"id": 2, "price_old": 2, "price": 200}' ],
-		[ 'RENAME price TO price_old', 'RENAME price_new TO price' ], [ '{"id": 3, "price": 300}', '{"id": 4, "price": 4, "price_new": 400}', '{"id": 5, "price_old": 5, "price": 500}' ],
+		[ 'RENAME price TO price_old', 'RENAME price_new TO price' ], [ '{"id": 3, "price": 300, "price_old": null}', '{"id": 4, "price": 4, "price_new": 400}', '{"id": 5, "price_old": 5, "price": 500}' ],
 		'(1,1,100)(2,2,200)(3,,300)(4,4,400)(5,5,500)', 'a column is renamed to the former name of another');
 	reuses("chain$is_change", $is_change, 'a int, b int, c int', [ '{"id": 1, "a": 1, "b": 2, "c": 3}', '{"id": 2, "b": 1, "c": 2, "d": 3}' ],
 		[ 'RENAME c TO d', 'RENAME b TO c', 'RENAME a TO b', 'RENAME b TO e' ], [ '{"id": 3, "a": 1, "b": 2, "c": 3}', '{"id": 4, "e": 1, "c": 2, "d": 3}' ],
 		'(1,1,2,3)(2,1,2,3)(3,1,2,3)(4,1,2,3)', 'three columns do so');
 	reuses("swapped$is_change", $is_change, 'a int, b int', ['{"id": 1, "a": 1, "b": 2}'], [ 'RENAME a TO t', 'RENAME b TO a', 'RENAME t TO b' ], ['{"id": 2, "b": 1, "a": 2}'],
 		'(1,1,2)(2,1,2)', 'two columns swap their names');
-	reuses("added$is_change", $is_change, 'v int', [ '{"id": 1, "v": 1}', '{"id": 2, "v_old": 2, "v": 20}' ], [ 'RENAME v TO v_old', 'ADD v int' ], ['{"id": 3, "v": 30}'],
+	reuses("added$is_change", $is_change, 'v int', [ '{"id": 1, "v": 1}', '{"id": 2, "v_old": 2, "v": 20}' ], [ 'RENAME v TO v_old', 'ADD v int' ], ['{"id": 3, "v": 30, "v_old": null}'],
 		'(1,1,)(2,2,20)(3,,30)', 'a new column gets a former name');
 }
 reuses('readded', 1, 'v text', ['{"id": 1, "v": "old"}'], [ 'DROP v', q{ADD v text DEFAULT 'new'} ], ['{"id": 2, "v": "later"}'], '(1,new)(2,later)',
@@ -112,7 +97,7 @@ goes_on('connect', 'ALTER TABLE connect RENAME status TO state', '(1,a)(1,a)', '
 
 # ---- wider types
 
-fed('w', 1, 'id int, n numeric(12,2), t timestamp(3), f real, d date', 'id', "$debezium, bad_members 'null'");
+fed('w', 1, 'id int, n numeric(12,2), t timestamp(3), f real, d date', 'id', "$sparse, bad_members 'null'");
 becomes('w', [ typed(decimal(4), '{"id": 1, "n": "Yag=", "t": "2024-01-01T00:00:00.123000Z", "f": 1.100000023841858, "d": "2024-01-01T00:00:00"}') ],
 	'(1,2.50,"2024-01-01 00:00:00.123",1.1,2024-01-01)', 'values that lose nothing');
 sql(q{DELETE FROM ONLY w});
@@ -131,7 +116,7 @@ sql(q{CREATE FOREIGN TABLE stated (n numeric(12,2)) SERVER lake; CREATE FOREIGN 
 	SELECT bifang.create_feed('stated_topic', 'INSERT INTO stated TABLE stated_topic')});
 like(sql(q{SELECT bifang.ingest('stated')}), qr/offset 1: .*more precise/, "nor does a statement's feed round a schema's decimal");
 
-fed('bare', 1, 'id int, n numeric(12,2), t time', 'id', $debezium);
+fed('bare', 1, 'id int, n numeric(12,2), t time', 'id', $sparse);
 sql(q{ALTER FOREIGN TABLE bare_topic ALTER n OPTIONS (base64_scale '2')});
 stops('bare', [ changes('c', '{"id": 1, "n": "APo="}') ], qr/does not tell the scale.*HINT: .*"fixed_scales"/s, 'a decimal without its scale');
 goes_on('bare', q{ALTER FOREIGN TABLE bare_topic OPTIONS (fixed_scales 'true')}, '(1,2.50,)', 'needs a promise');
@@ -233,8 +218,8 @@ sub seen { my ($op, $id, $mark, $partitions) = @_; return [ $id, qq({"op": "$op"
 for my $n (1, 3)
 {
 	fed("s$n", $n, 'id int', 'id', $debezium);
-	becomes("s$n", [ map { seen(@{$_}, $n) } [ 'r', 1, 'first' ], [ 'r', 2, 'true' ] ], '(1)(2)', "a snapshot in $n partitions");
-	becomes("s$n", [ map { seen(@{$_}, $n) } [ 'r', 3, 'last' ], [ 'c', 4, 'false' ], [ 'r', 1, 'incremental' ] ], '(1)(2)(3)(4)', '... goes on, and an incremental one adds to it');
+	becomes("s$n", [ map { seen(@{$_}, $n) } [ 'r', 1, 'first' ], [ 'r', 2, 'true' ], [ 'r', 3, 'last' ] ], '(1)(2)(3)', "a snapshot in $n partitions");
+	becomes("s$n", [ map { seen(@{$_}, $n) } [ 'c', 4, 'false' ], [ 'r', 1, 'incremental' ] ], '(1)(2)(3)(4)', '... and an incremental one adds to it');
 	stops("s$n", [ map { seen(@{$_}, $n) } [ 'r', 2, 'first_in_data_collection' ], [ 'r', 3, 'true' ], [ 'r', 4, 'last_in_data_collection' ], [ 'c', 6, 'false' ] ],
 		qr/another snapshot.*HINT: .*"snapshots"/s, '... a second one stops the feed');
 	is(sql("BEGIN; ALTER FOREIGN TABLE s${n}_topic OPTIONS (snapshots 'merge')") . rows("s$n") . sql('ROLLBACK'), '(1)(2)(3)(4)(6)', '... or is merged');
@@ -282,7 +267,7 @@ is(sql(q{SELECT FROM bifang.ingest('upserted')}) . sql($weights) . rows('(SELECT
 
 sql(q{ALTER FOREIGN TABLE k_topic OPTIONS (feed_paused 'true')});
 half('k', @{$_}) for [ 0, 'd', 10, 11 ], [ 1, 'c', 10, 11 ];
-send_to('k', [ undef, event('c', '{"id": 20, "doc": "older", "more": 1}'), 1, 1 ], [ undef, event('u', '{"id": 20, "doc": "newer"}'), 2, 2 ]);
+send_to('k', [ undef, event('c', '{"id": 20, "doc": "older", "more": 1}'), 1, 1 ], [ undef, event('u', '{"id": 20, "doc": "newer", "more": 2}'), 2, 2 ]);
 sql(q{ALTER FOREIGN TABLE k_topic OPTIONS (DROP feed_paused)});
 ok($node->poll_query_until('postgres', q{SELECT alert = 'stopped' AND failing ~ 'no column reads' FROM bifang.lag WHERE table_name = 'k'}), 'a new member is an alert');
 sql('ALTER TABLE k ADD more int');

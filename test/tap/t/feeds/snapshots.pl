@@ -1,4 +1,4 @@
-# With snapshots 'replace', a query sees a whole snapshot of the source or fails.
+# Unless snapshots are merged, a query sees a whole snapshot of the source or fails.
 use strict;
 use warnings;
 use PostgreSQL::Test::Utils;
@@ -65,6 +65,13 @@ for my $n (1, 3)
 	fed("later$n", $n, 'id int', 'id', q{, value 'json', envelope 'debezium', snapshots 'replace'});
 	send_to("later$n", (map { $seen->('c', $_, 'false') } 2, 5), $snapshot->(1));
 	like(rows("later$n"), $unfinished, '... but it replaces no earlier row unnoticed');
+
+	fed("first$n", $n, 'id int', 'id', q{, value 'json', envelope 'debezium'});
+	send_to("first$n", $snapshot->(1, 2));
+	like(rows("first$n"), $unfinished, 'without the option, half of the first snapshot fails a query');
+	like(sql("SELECT FROM bifang.ingest('first$n')") . rows("ONLY first$n"), $unfinished, '... also with ONLY');
+	is(sql("BEGIN; ALTER FOREIGN TABLE first${n}_topic OPTIONS (snapshots 'merge')") . rows("first$n") . sql('ROLLBACK'), '(1)(2)', '... unless it is merged');
+	becomes("first$n", [ $last->(3) ], '(1)(2)(3)', '... until its last row');
 	if ($n == 1)
 	{
 		becomes('unmarked1', [ $last->(3) ], '(1)(2)(3)', 'a connector that marks only the last row');
@@ -72,6 +79,17 @@ for my $n (1, 3)
 		like(rows('unmarked1'), $unfinished, '... shows no half of its next snapshot');
 		next;
 	}
+
+	my $unmarked = qr/^40001: .*snapshot .* has no first row/;
+	send_to('unmarked3', $last->(3));
+	sql(q{SELECT FROM bifang.ingest('unmarked3')});
+	send_to('unmarked3', map { [ @{$_}, 1 ] } $seen->('r', 1, 'true'), $last->(3));
+	like(sql($_), $unmarked, "among partitions, a snapshot without a first row is not merged: $_") for 'TABLE unmarked3', q{SELECT bifang.ingest('unmarked3', 1)};
+	is(sql(q{BEGIN; SELECT FROM bifang.seek_feed('unmarked3_topic', at => '2030-01-01'); DELETE FROM ONLY unmarked3; END}) . rows('unmarked3'), '(1)(3)', "... and the hint's way replaces the rows");
+
+	send_to($t, (map { $seen->('c', 4, 'false') } 1 .. 5), $snapshot->(1, 3));
+	is(sql("SELECT FROM bifang.ingest('$t', 2); SELECT bifang.acknowledge('$t')"), 1, 'an ingest of a part goes on to the first row');
+	becomes($t, [ $seen->('r', 2, 'true') ], '(1)(2)(3)', 'the rows of an acknowledged snapshot still have theirs');
 
 	$clock++;
 	my @tied = map { $clock--; $seen->('r', @{$_}) } [ 1, 'first' ], [ 2, 'true' ], [ 3, 'last' ];
