@@ -79,7 +79,8 @@ typedef enum BfEventMember
 {
 	BF_MEMBER_PRESENT = 1,
 	BF_MEMBER_ABSENT = 2,
-	BF_MEMBER_UNCHANGED = 4 /* the row has BF_EVENT_PLACEHOLDER instead of the value */
+	BF_MEMBER_UNCHANGED = 4, /* the row has BF_EVENT_PLACEHOLDER instead of the value */
+	BF_MEMBER_TAKEN = 8 /* a column that was renamed to this dropped name has read the member */
 } BfEventMember;
 
 /*

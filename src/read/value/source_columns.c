@@ -5,6 +5,8 @@
 
 #include "read/value/internal.h"
 
+#define BAD_RECORD "bad record at offset %lld: "
+
 uint32_t
 bf_source_column_id(const char *name, int64_t dropped_ms)
 {
@@ -36,6 +38,7 @@ bf_column_watch_begin(BfArena *a, const BfValueSpec *spec, const BfIngestPast *p
 
 	*out = (BfColumnWatch){spec};
 	BF_NEW(a, out->columns, n_states + 1, err);
+	BF_NEW(a, out->taken, n_states + 1, err);
 	BF_NEW(a, out->states, n_states + 1, err);
 	for (int32_t state = 0; state < n_states; state++)
 	{
@@ -81,26 +84,59 @@ note_absence(BfWatchedColumn *c, const BfEventPlace *at)
 		c->gap = *at;
 }
 
-static BfStatus
-refuse_drop(const char *name, const BfEventPlace *at, BfError *err)
+static long long
+offset_of(const BfEventPlace *at)
 {
-	bf_error(err, BF_ERR_VALUE,
-			 "bad record at offset %lld: the change event lacks the member %s, which earlier "
-			 "events have",
-			 (long long) at->next_offset - 1, name);
-	return bfi_hinted(err, "Drop or rename the column of the lake table as in its source. To keep "
-						   "it, set the feed's column option \"may_be_absent\".");
+	return at->next_offset - 1;
 }
 
 static BfStatus
-refuse_comeback(const char *name, const BfWatchedColumn *c, BfError *err)
+refuse(BfColumnWatch *w, const BfEventPlace *at, const char *hint, BfError *err)
 {
+	w->bad_partition = (int32_t) at->partition;
+	return bfi_hinted(err, hint);
+}
+
+static BfStatus
+check_column(BfColumnWatch *w, const BfWatchedColumn *c, const char *name, BfError *err)
+{
+	if (!follows(&c->gap, &c->first))
+		return BF_OK;
 	bf_error(err, BF_ERR_VALUE,
-			 "bad record at offset %lld: the change event has the member %s again, which its "
-			 "source had dropped at the time %lld",
-			 (long long) c->last.next_offset - 1, name, (long long) c->gap.source_ms);
-	return bfi_hinted(err, "Put that time behind the name in option \"ignored_members\", and add "
-						   "the new column to the lake table.");
+			 BAD_RECORD "the change event lacks the member %s, which earlier events have",
+			 offset_of(&c->gap), name);
+	return refuse(w, &c->gap,
+				  "Drop or rename the column of the lake table as in its source. To keep it, set "
+				  "the feed's column option \"may_be_absent\".",
+				  err);
+}
+
+static BfStatus
+check_dropped(BfColumnWatch *w, int32_t i, const char *name, BfError *err)
+{
+	const BfWatchedColumn *c = &w->columns[i];
+
+	if (follows(&c->gap, &c->first) && follows(&c->last, &c->gap))
+	{
+		bf_error(err, BF_ERR_VALUE,
+				 BAD_RECORD "the change event has the member %s again, which its source had "
+							"dropped at the time %lld",
+				 offset_of(&c->last), name, (long long) c->gap.source_ms);
+		return refuse(w, &c->last,
+					  "Put that time behind the name in option \"ignored_members\", and add the "
+					  "new column to the lake table.",
+					  err);
+	}
+	if (!follows(&c->last, &w->taken[i]))
+		return BF_OK;
+	bf_error(err, BF_ERR_VALUE,
+			 BAD_RECORD "the member %s is that of a dropped column, which the source still had at "
+						"the time %lld",
+			 offset_of(&w->taken[i]), name, (long long) c->last.source_ms);
+	return refuse(w, &w->taken[i],
+				  "Append the name once more to option \"ignored_members\", with that time "
+				  "behind it.",
+				  err);
 }
 
 BfStatus
@@ -120,18 +156,11 @@ bf_column_watch_note(BfColumnWatch *w, int32_t partition, const BfEvent *change,
 			note_presence(c, &at);
 		if ((states[state] & BF_MEMBER_ABSENT) != 0)
 			note_absence(c, &at);
-		if (!follows(&c->gap, &c->first))
-			continue;
-		if (state < schema->n_fields)
-		{
-			w->bad_partition = (int32_t) c->gap.partition;
-			return refuse_drop(schema->fields[state].name, &c->gap, err);
-		}
-		if (follows(&c->last, &c->gap))
-		{
-			w->bad_partition = (int32_t) c->last.partition;
-			return refuse_comeback(w->spec->ignored_members[state - schema->n_fields], c, err);
-		}
+		if ((states[state] & BF_MEMBER_TAKEN) != 0 && !follows(&at, &w->taken[i]))
+			w->taken[i] = at;
+		BF_TRY(state < schema->n_fields
+				   ? check_column(w, c, schema->fields[state].name, err)
+				   : check_dropped(w, i, w->spec->ignored_members[state - schema->n_fields], err));
 	}
 	return BF_OK;
 }

@@ -9,6 +9,8 @@
  *   has ... lacks           the feed stops until the lake table drops the column too
  *   has ... lacks ... has   the source has added the name again. If that was before the lake
  *                           table's DROP, the feed would ignore the new values, so it stops
+ *   taken ... has           a column with the dropped one's name has read an event from before
+ *                           its own ADD, so it would get the dropped column's values
  */
 #ifndef BF_READ_VALUE_SOURCE_COLUMNS_H
 #define BF_READ_VALUE_SOURCE_COLUMNS_H
@@ -27,6 +29,7 @@ typedef struct BfColumnWatch
 	int32_t n;
 	BfWatchedColumn *columns;
 	int32_t *states;	   /* by column: the index of its BfEventMember */
+	BfEventPlace *taken;   /* by column: the first event of this pass with BF_MEMBER_TAKEN */
 	int32_t bad_partition; /* of the record that an error names */
 } BfColumnWatch;
 

@@ -103,15 +103,16 @@ has_passed(const BfiSurvey *s, const char *item)
 	return s->time_ms > bfi_listed_time(item);
 }
 
-/* Did the name belong, at the row's time, to a column that was dropped later? */
-static bool
-is_dropped(const BfiSurvey *s, const char *member)
+/* Counts the columns of that name that were dropped after the row's time. */
+static int32_t
+later_drops(const BfiSurvey *s, const char *member)
 {
+	int32_t n = 0;
+
 	for (char *const *name = s->spec->ignored_members; name != NULL && *name != NULL; name++)
-		if (bf_ascii_same(*name, member) && bfi_listed_time(name[1]) != BFI_NO_TIME &&
-			s->time_ms >= 0 && !has_passed(s, name[1]))
-			return true;
-	return false;
+		n += bf_ascii_same(*name, member) && bfi_listed_time(name[1]) != BFI_NO_TIME &&
+			 s->time_ms >= 0 && !has_passed(s, name[1]);
+	return n;
 }
 
 static bool
@@ -214,7 +215,7 @@ may_read(const BfiSurvey *s, const BfJsonNode *row, int32_t f, int32_t i, int32_
 	if (bfi_listed_time(name) != BFI_NO_TIME || bfi_json_member(row, name) == NULL)
 		return false;
 	if (taken_at(s, f, i) >= BFI_NO_TIME)
-		return !is_dropped(s, name);
+		return later_drops(s, name) == 0;
 	if (s->time_ms <= taken_at(s, f, i))
 		return true;
 	for (int32_t other = 0; depth > 0 && other < s->spec->schema.n_fields; other++)
@@ -273,7 +274,7 @@ bfi_survey_names(BfiSurvey *s, const BfiSource *value)
 }
 
 /* A column that was renamed to a dropped name reads it where the row has none of its former names:
- * the source renames before the lake table does. */
+ * the source renames before the lake table does. Up to an earlier DROP, it cannot have the name. */
 bool
 bfi_survey_is_taken(const BfiSurvey *s, int32_t field)
 {
@@ -283,7 +284,9 @@ bfi_survey_is_taken(const BfiSurvey *s, int32_t field)
 		return false;
 	if (s->has_former_names && is_taken(s, field, s->chosen[field]))
 		return true;
-	return m->former_names == NULL && is_dropped(s, s->own[field].steps);
+	if (m->former_names == NULL)
+		return later_drops(s, s->own[field].steps) > 0;
+	return s->chosen[field] == OWN_NAME && later_drops(s, s->own[field].steps) > 1;
 }
 
 /* Fails if the row has unread members, and names the first few. */
@@ -364,7 +367,7 @@ state_of_dropped(const BfiSurvey *s, const BfJsonNode *row, char *const *item)
 			return 0;
 	for (int32_t f = 0; f < s->spec->schema.n_fields; f++)
 		if ((s->states[f] & BF_MEMBER_PRESENT) != 0 && bf_ascii_same(s->paths[f].steps, *item))
-			return BF_MEMBER_ABSENT;
+			return BF_MEMBER_ABSENT | BF_MEMBER_TAKEN;
 	return bfi_json_member(row, *item) != NULL ? BF_MEMBER_PRESENT : BF_MEMBER_ABSENT;
 }
 

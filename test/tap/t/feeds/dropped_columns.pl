@@ -50,6 +50,15 @@ for my $n (1, 3)
 	is($time, $clock - 1, "... also if both were before the lake table's DROP");
 	goes_on("back$n", "ALTER FOREIGN TABLE back${n}_topic OPTIONS (SET ignored_members 'v, $time')", '(1,x)(2,x)(3,new)', '... until it knows the time');
 
+	fed("swap$n", $n, 'id int, v text', 'id', $debezium);
+	send_to("swap$n", changes('"id": 1, "v": "old"', '"id": 2, "v": "old", "w": "a"', '"id": 3, "v": "b"'));
+	sql("ALTER TABLE swap$n ADD w text; ALTER TABLE swap$n DROP v; ALTER TABLE swap$n RENAME w TO v");
+	($time) = rows("swap$n") =~ /member v is that of a dropped column.* (\d{13})\b/s;
+	is($time, $clock - 1, "a column with a dropped one's name does not get its values");
+	my $listed = sql("SELECT option_value FROM pg_foreign_table, pg_options_to_table(ftoptions) WHERE ftrelid = 'swap${n}_topic'::regclass AND option_name = 'ignored_members'");
+	goes_on("swap$n", "ALTER FOREIGN TABLE swap${n}_topic OPTIONS (SET ignored_members '$listed, v, @{[ $time // 0 ]}')", '(1,)(2,a)(3,b)', '... and goes on when it knows the time');
+	goes_on("swap$n", "SELECT FROM bifang.seek_feed('swap${n}_topic', 0)", '(1,)(2,a)(3,b)', '... also after a rewind');
+
 	fed("reused$n", $n, 'id int, v text', 'id', $debezium);
 	becomes("reused$n", [ changes('"id": 1, "v": "old"') ], '(1,old)', 'a row');
 	send_to("reused$n", changes('"id": 2'));
