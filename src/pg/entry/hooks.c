@@ -272,7 +272,6 @@ start_executor(QueryDesc *query, int eflags)
 {
 	Instrumentation *early = NULL;
 	const PlannedStmt *planned = query->plannedstmt;
-	MemoryContext reads_cxt = bifang_mirrors_begin_statement(query);
 	MemoryContext plan_cxt;
 
 	follow_restore(query->plannedstmt);
@@ -282,8 +281,6 @@ start_executor(QueryDesc *query, int eflags)
 								 next_start != NULL ? next_start : standard_ExecutorStart);
 	if (plan_cxt != NULL)
 		MemoryContextSetParent(plan_cxt, query->estate->es_query_cxt);
-	if (reads_cxt != NULL)
-		MemoryContextSetParent(reads_cxt, query->estate->es_query_cxt);
 	if (early != NULL)
 		bifang_run_usage(query) = early;
 	bifang_watch_joined_settings(query);
@@ -292,7 +289,7 @@ start_executor(QueryDesc *query, int eflags)
 	/* The leader has checked the part of its plan that it gives to a parallel worker. */
 	if ((eflags & EXEC_FLAG_EXPLAIN_ONLY) == 0 && query->dest->mydest != DestTupleQueue)
 	{
-		bifang_mirrors_check_statement(query, planned);
+		bifang_mirrors_check_statement(planned, query->snapshot);
 		bifang_feeds_check_statement(planned, query->snapshot);
 	}
 }

@@ -69,6 +69,7 @@ end_reading(bool kept)
 {
 	bifang_remotes_close();
 	bifang_activity_count();
+	bifang_mirrors_forget_reads();
 	bifang_embedded_end();
 	bifang_changed_end(kept);
 }
@@ -129,7 +130,6 @@ on_subtransaction(SubXactEvent event, SubTransactionId subid, SubTransactionId p
 	if (!abort)
 		return;
 	bifang_embedded_abort_sub(subid);
-	bifang_mirrors_abort_sub(subid);
 	bifang_outboxes(BIFANG_OUTBOX_ABORT_SUB, subid);
 }
 

@@ -7,7 +7,6 @@
 
 #include "postgres.h"
 
-#include "executor/execdesc.h"
 #include "nodes/plannodes.h"
 #include "utils/snapshot.h"
 
@@ -22,21 +21,15 @@ extern void bifang_decoder_quieten(ErrorData *e);
 /* Raises if the statement reads ONLY a fed table that has half a snapshot of its source. */
 extern void bifang_feeds_check_statement(const PlannedStmt *stmt, Snapshot snap);
 
-/*
- * Before a statement starts, and so before its stable functions run: begins the record of the
- * mirrors that those read. Returns NULL, or the record's memory, which the caller gives to the run.
- */
-extern MemoryContext bifang_mirrors_begin_statement(const QueryDesc *query);
-/* Ends the records of a subtransaction that is rolled back. */
-extern void bifang_mirrors_abort_sub(SubTransactionId subid);
-
 /* Is this backend applying the changes of a mirror, or copying one? */
 extern bool bifang_mirrors_are_running(void);
 /*
  * Raises if the statement reads a mirror that is known to differ from its source, or two mirrors
  * that show different moments of it.
  */
-extern void bifang_mirrors_check_statement(const QueryDesc *query, const PlannedStmt *stmt);
+extern void bifang_mirrors_check_statement(const PlannedStmt *stmt, Snapshot snap);
+/* At the end of a transaction: forgets which mirrors were read under its snapshots. */
+extern void bifang_mirrors_forget_reads(void);
 /*
  * Ends the single mirrors whose source or target is being dropped. A mirror that follows its
  * source's name goes on if another table has taken that name.

@@ -15,8 +15,8 @@
 #include "access/parallel.h"
 #include "access/xact.h"
 #include "access/xlog.h"
-#include "lib/ilist.h"
 #include "utils/builtins.h"
+#include "utils/hsearch.h"
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 
@@ -171,91 +171,78 @@ check_pair(Check *c, const BifangMirror *m, const BifangMirror *other)
 
 /* ---- queries with one snapshot ---- */
 
-/* The mirrors that were read under one snapshot. It lives as long as the outermost query with that
- * snapshot, or as a transaction that has only one. */
+/*
+ * In READ COMMITTED, each statement has a copy of a snapshot, which the queries of its stable
+ * functions get too. No hook tells when a copy is freed, and an expression of PL/pgSQL or an
+ * argument of CALL has one without any query. The record of a snapshot's reads is therefore found
+ * by the copy's address, and stays until another snapshot has that address.
+ */
+
+/* What tells apart the snapshots that have one address in turn. */
+typedef struct SnapshotId
+{
+	CommandId command;
+	TransactionId xmax;
+	int64 n_running; /* only falls while xmax stays */
+} SnapshotId;
+
+/* The mirrors that were read under one snapshot. */
 typedef struct Reads
 {
-	dlist_node link;
-	Snapshot snap; /* NULL: the transaction's */
+	Snapshot address; /* the key; NULL in a transaction that has only one snapshot */
+	SnapshotId id;
+	TimestampTz statement; /* the only client statement in which the record counts; 0: any */
 	List *targets;
-	SubTransactionId subid;
-	bool is_aborted; /* its snapshot is freed, though a function may keep the query's memory */
-	MemoryContextCallback at_end;
 } Reads;
 
-static dlist_head open_reads = DLIST_STATIC_INIT(open_reads);
+static HTAB *transaction_reads = NULL; /* lives in TopTransactionContext */
 
-/* The queries of a stable function get the very snapshot of their caller. */
-static Reads *
-find_reads(const QueryDesc *query)
+void
+bifang_mirrors_forget_reads(void)
 {
-	dlist_iter it;
-
-	dlist_foreach(it, &open_reads)
-	{
-		Reads *reads = dlist_container(Reads, link, it.cur);
-
-		if (!reads->is_aborted &&
-			reads->snap == (IsolationUsesXactSnapshot() ? NULL : query->snapshot))
-			return reads;
-	}
-	return NULL;
-}
-
-static void
-end_reads(void *reads)
-{
-	dlist_delete(&((Reads *) reads)->link);
+	transaction_reads = NULL;
 }
 
 static Reads *
-begin_reads(MemoryContext cxt, Snapshot snap)
+reads_at(Snapshot address)
 {
-	Reads *reads = MemoryContextAlloc(cxt, sizeof *reads);
+	HASHCTL layout = {
+		.keysize = sizeof(Snapshot), .entrysize = sizeof(Reads), .hcxt = TopTransactionContext};
+	Reads *reads;
+	bool found;
 
-	*reads =
-		(Reads){.snap = snap, .subid = GetCurrentSubTransactionId(), .at_end = {end_reads, reads}};
-	MemoryContextRegisterResetCallback(cxt, &reads->at_end);
-	dlist_push_head(&open_reads, &reads->link);
+	if (transaction_reads == NULL)
+		transaction_reads =
+			hash_create("bifang mirror reads", 8, &layout, HASH_ELEM | HASH_BLOBS | HASH_CONTEXT);
+	reads = hash_search(transaction_reads, &address, HASH_ENTER, &found);
+	if (!found)
+		*reads = (Reads){.address = address, .id.command = InvalidCommandId};
 	return reads;
 }
 
-/* A plan without invalItems calls no function of a user. */
-MemoryContext
-bifang_mirrors_begin_statement(const QueryDesc *query)
-{
-	MemoryContext cxt;
-
-	if (query->plannedstmt->invalItems == NIL || IsolationUsesXactSnapshot() ||
-		find_reads(query) != NULL)
-		return NULL;
-	cxt = AllocSetContextCreate(CurTransactionContext, "bifang mirror reads", ALLOCSET_SMALL_SIZES);
-	(void) begin_reads(cxt, query->snapshot);
-	return cxt;
-}
-
-void
-bifang_mirrors_abort_sub(SubTransactionId subid)
-{
-	dlist_iter it;
-
-	dlist_foreach(it, &open_reads)
-	{
-		Reads *reads = dlist_container(Reads, link, it.cur);
-
-		reads->is_aborted |= reads->snap != NULL && reads->subid >= subid;
-	}
-}
-
+/* A new record ends the command, as a volatile function does, so no later snapshot has its id.
+ * Parallel mode forbids that, so a record from there ends with the client's statement. */
 static Reads *
-reads_of(const QueryDesc *query)
+reads_of(Snapshot snap)
 {
-	Reads *reads = find_reads(query);
+	const SnapshotId id = {snap->curcid, snap->xmax, (int64) snap->xcnt + snap->subxcnt};
+	const TimestampTz statement = GetCurrentStatementStartTimestamp();
+	Reads *reads;
 
-	if (reads != NULL)
+	if (IsolationUsesXactSnapshot())
+		return reads_at(NULL);
+	reads = reads_at(snap);
+	if (memcmp(&reads->id, &id, sizeof id) == 0 &&
+		(reads->statement == 0 || reads->statement == statement))
 		return reads;
-	return IsolationUsesXactSnapshot() ? begin_reads(TopTransactionContext, NULL)
-									   : begin_reads(query->estate->es_query_cxt, query->snapshot);
+	list_free(reads->targets);
+	*reads = (Reads){snap, id, IsInParallelMode() ? statement : 0};
+	if (!IsInParallelMode() && GetCurrentCommandId(false) == snap->curcid)
+	{
+		(void) GetCurrentCommandId(true);
+		CommandCounterIncrement();
+	}
+	return reads;
 }
 
 /* A parallel worker does not know which mirrors its leader reads, so it counts all that follow. */
@@ -277,10 +264,10 @@ read_elsewhere(const Reads *reads)
 
 /* Mirrors that were all read before have passed the check together. */
 void
-bifang_positions_check(const QueryDesc *query, List *mirrors)
+bifang_positions_check(Snapshot snap, List *mirrors)
 {
-	Reads *reads = reads_of(query);
-	Check c = {query->snapshot};
+	Reads *reads = reads_of(snap);
+	Check c = {snap};
 	List *all = list_copy(mirrors);
 	bool has_new = false;
 	MemoryContext caller;
@@ -291,7 +278,7 @@ bifang_positions_check(const QueryDesc *query, List *mirrors)
 		return;
 	bifang_foreach_oid (target, read_elsewhere(reads))
 	{
-		BifangMirror *m = bifang_mirror_seen(target, c.snap);
+		BifangMirror *m = bifang_mirror_seen(target, snap);
 
 		if (m != NULL)
 			all = lappend(all, m);
@@ -302,7 +289,7 @@ bifang_positions_check(const QueryDesc *query, List *mirrors)
 			check_pair(&c, m, other);
 			check_pair(&c, other, m);
 		}
-	caller = MemoryContextSwitchTo(GetMemoryChunkContext(reads));
+	caller = MemoryContextSwitchTo(TopTransactionContext);
 	bifang_foreach (const BifangMirror, m, mirrors)
 		reads->targets = list_append_unique_oid(reads->targets, m->target);
 	MemoryContextSwitchTo(caller);

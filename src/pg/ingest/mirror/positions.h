@@ -6,15 +6,16 @@
 
 #include "postgres.h"
 
-#include "executor/execdesc.h"
+#include "utils/snapshot.h"
 
 #include "pg/ingest/capture/set.h"
 
 /*
- * Raises unless a query that has started may read these mirrors (BifangMirror *, as its snapshot
- * sees them) together, and together with those that other queries have read under that snapshot.
+ * Raises unless a query may read these mirrors (BifangMirror *, as its snapshot sees them)
+ * together, and together with those that other queries have read under that snapshot. It may
+ * increment the command counter.
  */
-extern void bifang_positions_check(const QueryDesc *query, List *mirrors);
+extern void bifang_positions_check(Snapshot snap, List *mirrors);
 
 /* True if another set of the same source has a change after `lsn`, up to this set's position. */
 extern bool bifang_other_set_is_ahead(const BifangMirrorSet *set, XLogRecPtr lsn);

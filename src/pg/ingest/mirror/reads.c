@@ -124,9 +124,8 @@ mirror_behind(Oid relid, Snapshot snap)
 /* ---- readers ---- */
 
 static void
-check_tables(const QueryDesc *query, const PlannedStmt *stmt, const List *relids)
+check_tables(const PlannedStmt *stmt, Snapshot snap, const List *relids)
 {
-	Snapshot snap = query->snapshot;
 	List *mirrors = NIL;
 
 	bifang_foreach_oid (relid, relids)
@@ -142,12 +141,12 @@ check_tables(const QueryDesc *query, const PlannedStmt *stmt, const List *relids
 			mirrors = lappend(mirrors, m);
 	}
 	if (mirrors != NIL)
-		bifang_positions_check(query, mirrors);
+		bifang_positions_check(snap, mirrors);
 }
 
 /* A backup must not fail. It has the recorded states too, so its mirrors fail in the same way. */
 void
-bifang_mirrors_check_statement(const QueryDesc *query, const PlannedStmt *stmt)
+bifang_mirrors_check_statement(const PlannedStmt *stmt, Snapshot snap)
 {
 	BifangScratch scratch;
 	List *relids = NIL;
@@ -161,7 +160,7 @@ bifang_mirrors_check_statement(const QueryDesc *query, const PlannedStmt *stmt)
 	scratch = bifang_scratch_begin("bifang mirror states");
 	list_sort(relids, list_oid_cmp);
 	list_deduplicate_oid(relids);
-	check_tables(query, stmt, relids);
+	check_tables(stmt, snap, relids);
 	bifang_scratch_end(scratch);
 	list_free(relids);
 }

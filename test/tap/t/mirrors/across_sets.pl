@@ -9,7 +9,7 @@ use Mirrors qw(allow_mirrors source_of await_following);
 use Peer;
 
 my %settings = (fsync => 'off', jit => 'off', autovacuum => 'off', log_statement => 'none', client_min_messages => 'error', wal_writer_delay => '5ms');
-my ($lake, $source, $here, $there);
+my ($lake, $source, $here, $there, @arguments);
 my $total = 'SELECT a.n + b.n FROM copy.a, bank_copy.b';
 my %ingest = map { $_ => "SELECT FROM bifang.ingest_schema('$_');" } qw(copy bank_copy);
 my $all = "$ingest{copy} $ingest{bank_copy} $ingest{copy}";
@@ -25,13 +25,39 @@ sub start
 
 	$lake = new_lake("across_$kind", %settings, 'bifang.worker_naptime' => '1h', 'bifang.worker_launch_interval' => 1);
 	allow_mirrors($lake);
+	$lake->append_conf('postgresql.conf', "max_wal_senders = 10\nmax_worker_processes = 16");
 	$lake->restart;
 	($source, my $arguments) = source_of($lake, $kind, %settings);
 	($here, $there) = map { open_session($_) } $lake, $source;
 	app(q{CREATE SCHEMA bank AUTHORIZATION app; SET ROLE app; CREATE TABLE shop.a (id int PRIMARY KEY, n int); INSERT INTO shop.a VALUES (1, 100);
 		CREATE TABLE shop.names (LIKE shop.a INCLUDING ALL); INSERT INTO shop.names VALUES (1, 5); CREATE TABLE bank.b (LIKE shop.a INCLUDING ALL); INSERT INTO bank.b VALUES (1, 0)});
-	sql("SELECT FROM bifang.mirror_schema($_)") for $arguments, $arguments =~ s/'shop',\ 'copy'/'bank', 'bank_copy'/rx;
+	@arguments = ($arguments, $arguments =~ s/'shop',\ 'copy'/'bank', 'bank_copy'/rx);
+	sql("SELECT FROM bifang.mirror_schema($_)") for @arguments;
 	return sql($all);
+}
+
+# The server evaluates some expressions under a snapshot that no query owns. One mirror is behind here.
+sub without_query
+{
+	my $block = 'DO $$ DECLARE x int; y int; BEGIN %s; END $$';
+	my $loop = sprintf $block, 'FOR i IN 1 .. 3000 LOOP x := of_a(); END LOOP';
+	my $bytes = q{SELECT sum(total_bytes) < 200000 FROM pg_backend_memory_contexts WHERE name = 'TopTransactionContext' OR name ~ 'mirror reads'};
+
+	sql(q{CREATE PROCEDURE take(x int, y int) LANGUAGE sql AS ''; PREPARE plus(int) AS SELECT $1; PREPARE plus_b(int) AS SELECT $1 + n FROM bank_copy.b;
+		CREATE FUNCTION in_turn() RETURNS int LANGUAGE plpgsql AS 'DECLARE x int := of_a(); BEGIN RETURN x + of_b(); END'; CREATE TABLE noted (n int);
+		ALTER FUNCTION of_a PARALLEL RESTRICTED; ALTER FUNCTION of_b PARALLEL RESTRICTED});
+	is(sql($_), '40001', "and those of one expression: $_")
+		for 'CALL take(of_a(), of_b())', 'EXECUTE plus(of_a() + of_b())', 'EXECUTE plus_b(of_a())', sprintf($block, 'x := of_a() + of_b()'), sprintf($block, 'COMMIT; x := of_a() + of_b()');
+	is(sql($_), q{}, "but not those of two: $_")
+		for map { sprintf $block, $_ } 'FOR i IN 1 .. 9 LOOP x := of_a(); y := of_b(); END LOOP', 'x := of_a(); COMMIT; y := of_b(); ROLLBACK; x := of_a()';
+	is(sql('BEGIN; EXECUTE plus(of_a()); EXECUTE plus(of_b()); SELECT in_turn(); SELECT in_turn() + of_b(); COMMIT'), "100\n30\n130\n160", 'a volatile function has snapshots of its own');
+	is(sql('BEGIN; DECLARE c CURSOR FOR SELECT of_a(); DECLARE d CURSOR FOR SELECT of_b(); FETCH c; FETCH d; COMMIT'), "100\n30", 'and so has each cursor');
+	is(sql('BEGIN; DECLARE c CURSOR FOR SELECT CASE g WHEN 1 THEN of_a() ELSE of_b() END FROM generate_series(1, 2) g; FETCH c; SELECT of_b(); FETCH c; ROLLBACK'),
+		"100\n30\n40001", 'whose rows are one join');
+	is(sql('BEGIN; INSERT INTO noted SELECT n FROM copy.a; UPDATE noted SET n = n + of_b(); TABLE noted; COMMIT'), 130, 'statements that write read mirrors in turn');
+	is(sql('BEGIN; SET LOCAL parallel_setup_cost = 0; SET LOCAL parallel_tuple_cost = 0; SET LOCAL min_parallel_table_scan_size = 0;'
+			. 'SELECT of_a() FROM noted; SELECT of_b() FROM noted; SELECT of_a() + of_b() FROM noted; ROLLBACK'), "100\n30\n40001", 'and so do the leaders of parallel plans');
+	return is(sql("BEGIN; $loop; $bytes; COMMIT"), 't', 'a long loop keeps no memory');
 }
 
 sub two_schemas
@@ -52,6 +78,7 @@ sub two_schemas
 	my $parallel = sql(q{SELECT name FROM pg_settings WHERE name IN ('force_parallel_mode', 'debug_parallel_query')});
 	is(sql("ALTER FUNCTION of_a PARALLEL SAFE; SET $parallel = on; SELECT of_a(); RESET $parallel"), '40001', 'a parallel worker counts all mirrors that its leader may read');
 	is(sql('SELECT of_a(); SELECT of_b(); DO $$ BEGIN PERFORM of_a(); PERFORM of_b(); END $$'), "100\n30", 'but not those of two');
+	without_query();
 	like(($lake->psql('postgres', $total))[2], qr/copy.a\ is\ behind\ mirror\ bank_copy.b.*HINT:.*ingest_schema\('copy'\).*acknowledge\('copy.a'\)/sx, 'the error names the ways out');
 	is(sql("$ingest{copy} $total"), 100, 'the ingest of the other one ends the refusal');
 	transfer();
