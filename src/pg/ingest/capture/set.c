@@ -4,6 +4,8 @@
 #include "pg/ingest/capture/set.h"
 
 #include "access/transam.h"
+#include "access/xlog.h"
+#include "miscadmin.h"
 #include "utils/lsyscache.h"
 
 #include "pg/ingest/capture/shape.h"
@@ -13,6 +15,49 @@ const BfSetRules *
 bifang_set_rules(const BifangMirrorSet *set)
 {
 	return OidIsValid(set->schema) ? &bf_rules_of_schema : &bf_rules_of_single;
+}
+
+/* The database that a set follows. Zero stands for a part that is not known yet. */
+typedef struct Source
+{
+	uint64 cluster;
+	uint64 database;
+} Source;
+
+/* remote/remote.c describes the history. */
+static Source
+source_of(const BifangMirrorSet *set)
+{
+	uint64 numbers[6] = {0};
+	char *rest = unconstify(char *, set->history);
+
+	if (bifang_set_is_local(set))
+		return (Source){GetSystemIdentifier(), MyDatabaseId};
+	for (size_t i = 0; rest != NULL && i < lengthof(numbers); i++)
+		numbers[i] = strtou64(rest, &rest, 10);
+	return (Source){numbers[0], numbers[5]};
+}
+
+static bool
+may_be_equal(uint64 a, uint64 b)
+{
+	return a == b || a == 0 || b == 0;
+}
+
+bool
+bifang_sets_share_source(const BifangMirrorSet *a, const BifangMirrorSet *b)
+{
+	const Source of_a = source_of(a);
+	const Source of_b = source_of(b);
+
+	return a->asked.source_server == b->asked.source_server ||
+		   (may_be_equal(of_a.cluster, of_b.cluster) && may_be_equal(of_a.database, of_b.database));
+}
+
+bool
+bifang_set_shares_local_source(const BifangMirrorSet *set)
+{
+	return bifang_sets_share_source(set, &(BifangMirrorSet){0});
 }
 
 BfSourceShape *

@@ -201,6 +201,14 @@ bifang_set_is_local(const BifangMirrorSet *set)
 	return !OidIsValid(set->asked.source_server);
 }
 
+/*
+ * True unless the sets are known to follow different databases. A database is known by its OID and
+ * its cluster's system identifier, so a physical copy counts as its original.
+ */
+extern bool bifang_sets_share_source(const BifangMirrorSet *a, const BifangMirrorSet *b);
+/* True if the set shares its source with the single mirrors, perhaps through a foreign server. */
+extern bool bifang_set_shares_local_source(const BifangMirrorSet *set);
+
 /* Returns a mirror set's lock key: the OID of its schema, or of a single mirror's table. */
 static inline Oid
 bifang_set_id(const BifangMirrorSet *set)

@@ -69,7 +69,7 @@ bring_singles(void *arg)
 	const BifangFollower *f = arg;
 	const BifangMirrorSet *set = bifang_set_of_schema(f->schema);
 
-	if (set != NULL && bifang_set_is_local(set))
+	if (set != NULL && bifang_set_shares_local_source(set))
 		bifang_singles_catch_up(set);
 }
 

@@ -148,12 +148,14 @@ static bool
 is_behind_other_set(Check *c, const BifangMirror *m, const BifangMirror *other)
 {
 	BifangMirrorSet set;
+	BifangMirrorSet other_set;
 
 	if (c->sets == NIL)
 		c->sets = bifang_schema_sets_seen(c->snap);
 	set = set_among(c->sets, m);
-	if (set.asked.source_server != set_among(c->sets, other).asked.source_server ||
-		bifang_other_sets_are_acknowledged(m) || bifang_other_sets_are_acknowledged(other))
+	other_set = set_among(c->sets, other);
+	if (!bifang_sets_share_source(&set, &other_set) || bifang_other_sets_are_acknowledged(m) ||
+		bifang_other_sets_are_acknowledged(other))
 		return false;
 	return m->state != BIFANG_MIRROR_FOLLOWING ||
 		   (other->changed_lsn > set.applied_lsn && !stays_unchanged(m, other, &c->waited_ms));
@@ -303,10 +305,11 @@ bifang_other_set_is_ahead(const BifangMirrorSet *set, XLogRecPtr lsn)
 	List *mirrors = NIL;
 
 	bifang_foreach (const BifangMirrorSet, other, bifang_schema_sets())
-		if (other->schema != set->schema && other->asked.source_server == set->asked.source_server)
+		if (other->schema != set->schema && other->applied_lsn > lsn &&
+			bifang_sets_share_source(set, other))
 			mirrors = list_concat(mirrors, bifang_mirrors_of_schema(other->schema));
 	bifang_foreach (const BifangMirrorSet, single,
-					bifang_set_is_local(set) ? bifang_singles() : NIL)
+					bifang_set_shares_local_source(set) ? bifang_singles() : NIL)
 		mirrors = list_concat(mirrors, single->mirrors);
 	bifang_foreach (const BifangMirror, m, mirrors)
 		if (m->changed_lsn > lsn && m->changed_lsn <= set->applied_lsn)

@@ -252,7 +252,9 @@ bifang_singles_catch_up(const BifangMirrorSet *leader)
 {
 	const BifangMirrorSet *moved = NULL;
 
-	if (!bifang_set_lock(InvalidOid, BIFANG_SET_TURN, false))
+	/* The leader's source may be a copy of this cluster, with more WAL. */
+	if (leader->applied_lsn > GetFlushRecPtr(NULL) ||
+		!bifang_set_lock(InvalidOid, BIFANG_SET_TURN, false))
 		return;
 	bifang_foreach (const BifangMirrorSet, set, positioned_singles())
 		if (set->applied_lsn < leader->applied_lsn && bring_along(mirror_of(set), leader))

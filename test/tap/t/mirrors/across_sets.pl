@@ -145,6 +145,93 @@ sub with_followers
 	return $lake->poll_query_until('postgres', q{SELECT count(*) = 0 FROM pg_stat_activity WHERE backend_type ~ '^bifang mirror'});
 }
 
+# A foreign server for a database of the source, and the mirrors of its schema bank.
+sub mirror_through
+{
+	my ($name, $database) = @_;
+
+	return sql(qq{CREATE SERVER $name FOREIGN DATA WRAPPER bifang_fdw OPTIONS (format 'postgres', host '@{[ $source->host ]}', port '@{[ $source->port ]}', dbname '$database');
+		CREATE USER MAPPING FOR CURRENT_USER SERVER $name OPTIONS (user '@{[ app('SELECT session_user') ]}');
+		SELECT FROM bifang.mirror_schema('bank', '$name', 'lake', '$name'); SELECT FROM bifang.ingest_schema('$name')});
+}
+
+sub other_servers
+{
+	my ($kind) = @_;
+	my $sum = 'SELECT a.n + b.n FROM copy.a, again.b';
+	my $again = q{SELECT FROM bifang.ingest_schema('again');};
+
+	$source->safe_psql('postgres', 'CREATE DATABASE other');
+	$source->safe_psql('other', 'CREATE SCHEMA bank; CREATE TABLE bank.b (id int PRIMARY KEY, n int); INSERT INTO bank.b VALUES (1, 1000)');
+	mirror_through('again', 'postgres');
+	mirror_through('other', 'other');
+	is(sql("$all $again $sum"), 167, "$kind: another foreign server has the same source");
+	transfer();
+	is(sql("$again $sum"), '40001', 'so its mirrors are not joined if they are ahead');
+	is(sql("$ingest{copy} $sum"), 167, 'until the others follow');
+	transfer();
+	is(sql("$ingest{copy} $sum"), '40001', 'or if they are behind');
+	is(sql('SELECT b.n FROM copy.a, other.b'), 1000, 'another database of that server is another source');
+	sql(q{UPDATE bifang.schema_mirror SET history = regexp_replace(history, '^((\S+ ){4}\S+) .*', '\1')});
+	is(sql($sum), '40001', 'an earlier release has stored only the cluster, which is enough');
+	is(sql(qq{SELECT FROM bifang.ingest_schema('other'); UPDATE shop.a SET n = n; $ingest{copy} SELECT b.n FROM copy.a, other.b}), 1000, 'and the next round adds the database')
+		if $kind eq 'local';
+
+	start_worker($lake);
+	app('UPDATE bank.b SET n = 1');
+	$lake->poll_query_until('postgres', 'SELECT n = 1 FROM again.b');
+	ok($lake->poll_query_until('postgres', 'SELECT b.n = 1 FROM copy.names, again.b'), 'an idle schema keeps up with one of another foreign server');
+	ok($lake->poll_query_until('postgres', 'SELECT b.n = 1 FROM one, again.b'), 'and so does a single mirror');
+	stop_worker($lake);
+	$lake->poll_query_until('postgres', q{SELECT count(*) = 0 FROM pg_stat_activity WHERE backend_type ~ '^bifang mirror'});
+	app('UPDATE shop.a SET n = 77; UPDATE bank.b SET n = 90');
+	return sql("DROP SCHEMA again, other CASCADE; $all");
+}
+
+# The standby reads the positions that the primary has stored.
+sub on_standby
+{
+	my ($kind) = @_;
+	my $standby = PostgreSQL::Test::Cluster->new("standby_$kind");
+
+	app('UPDATE shop.a SET n = 77; UPDATE bank.b SET n = 90');
+	sql($all);
+	$lake->backup('base');
+	$standby->init_from_backup($lake, 'base', has_streaming => 1);
+	$standby->start;
+	my $session = open_session($standby);
+	my $there_too = sub {
+		my ($sql) = @_;
+
+		$lake->wait_for_catchup($standby);
+		return said($session, $sql) =~ s/^(\w{5}):\ .*/$1/gmrx;
+	};
+
+	is($there_too->($total), 167, "$kind: a standby joins two schemas");
+	transfer();
+	sql($ingest{copy});
+	is($there_too->("$total; CALL take(of_a(), of_b()); BEGIN; SELECT of_a(); SELECT of_b(); COMMIT"), "47\n90\n40001\n40001", 'but not while only one has a transaction');
+	sql($ingest{bank_copy});
+	is($there_too->($total), 167, 'and again when the other has it');
+	transfer();
+	sql($ingest{bank_copy});
+	$there_too->('SELECT');
+	$session->quit;
+	$_->quit for $here, $there;
+	$lake->stop;
+	$standby->promote;
+	($lake, $source) = ($standby, $kind eq 'local' ? $standby : $source);
+	($here, $there) = map { open_session($_) } $lake, $source;
+	is(sql($total), '40001', 'its promotion changes no position');
+	sql("SELECT FROM bifang.mirror_schema($_)") for @arguments;
+	is(sql($total), '40001', 'and neither does its claim of new slots');
+	transfer();
+	is(sql("$ingest{copy} $total"), '40001', 'one schema is copied again');
+	is(sql("$all $total"), 167, 'and then the other');
+	transfer();
+	return is(sql("$ingest{bank_copy} $total"), '40001', 'the check goes on too');
+}
+
 sub acknowledged
 {
 	transfer();
@@ -164,7 +251,9 @@ for my $kind (qw(local remote))
 	two_schemas($kind);
 	beside_single($kind);
 	with_followers($kind);
+	other_servers($kind);
 	acknowledged();
+	on_standby($kind);
 	$_->quit for $here, $there;
 	$_->stop for $lake, $kind eq 'remote' ? $source : ();
 }

@@ -51,12 +51,13 @@ typedef struct BifangRemoteSource
 	bool owns_publication;
 	bool wants_full; /* all tables of our own publication get REPLICA IDENTITY FULL */
 	bool is_standby;
+	Oid database; /* its OID on the source */
 	BifangWire control;
 	BifangWire stream;
 	BifangWire snapshot;
 	int publish_failures; /* consecutive failures to update the publication */
 
-	/* identifies the source's WAL: `history` without the last commit */
+	/* identifies the source's WAL: `history` up to the timeline */
 	char origin[BIFANG_HISTORY_BYTES];
 	char history[2 * BIFANG_HISTORY_BYTES];
 	BifangLastCommit last;

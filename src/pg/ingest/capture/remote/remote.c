@@ -2,8 +2,11 @@
  * pg/ingest/capture/remote/remote.c: the upstream of a set whose source is on another server; see
  * upstream.h.
  *
- * The set's history is "<system identifier> <OID of the publication> <timeline> <position> <time>".
- * The last two are a BifangLastCommit, and release 0.4 did not store them.
+ * The set's history has these numbers, with spaces between them:
+ *
+ *   the system identifier, the OID of the publication, and the timeline
+ *   the position and the time of a BifangLastCommit    since release 0.5
+ *   the OID of the database                            since release 0.7
  */
 #include "pg/ingest/capture/remote/internal.h"
 
@@ -371,6 +374,9 @@ close_at_end(void *arg)
 	close_all(arg, true);
 }
 
+#define SOURCE_DATABASE_SQL \
+	"SELECT pg_is_in_recovery(), oid FROM pg_database WHERE datname = current_database()"
+
 BifangUpstream *
 bifang_remote_upstream(const BifangMirrorSet *set)
 {
@@ -404,8 +410,9 @@ bifang_remote_upstream(const BifangMirrorSet *set)
 	s->stream.is_replication = true;
 	*at_end = (MemoryContextCallback){.func = close_at_end, .arg = s};
 	MemoryContextRegisterResetCallback(CurrentMemoryContext, at_end);
-	(void) bifang_wire_run(&s->control, "SELECT pg_is_in_recovery()");
+	(void) bifang_wire_run(&s->control, SOURCE_DATABASE_SQL);
 	s->is_standby = is_true(&s->control, 0);
+	s->database = atooid(bifang_wire_value(&s->control, 0, 1));
 	bifang_publication_choose(s, set);
 	s->upstream.publish_at = s->owns_publication ? DT_NOBEGIN : 0;
 	return &s->upstream;

@@ -192,8 +192,8 @@ void
 bifang_remote_note_commit(BifangRemoteSource *s, BifangLastCommit last)
 {
 	s->last = last;
-	snprintf(s->history, sizeof s->history, "%s " UINT64_FORMAT " " INT64_FORMAT, s->origin,
-			 last.lsn, last.time);
+	snprintf(s->history, sizeof s->history, "%s " UINT64_FORMAT " " INT64_FORMAT " %u", s->origin,
+			 last.lsn, last.time, s->database);
 	s->upstream.history = s->history;
 }
 
