@@ -10,11 +10,13 @@
 #define NO_CHARACTER 0xff
 /* More than the longest character needs. */
 #define ROOM_BYTES 64
+#define WON_SIGN "\xe2\x82\xa9"
 
 struct BfRecoder
 {
 	iconv_t state;
 	size_t unit_bytes; /* after an invalid unit, the next character can begin */
+	bool is_johab;
 };
 
 static bool
@@ -50,7 +52,11 @@ bf_recoder_new(BfArena *a, const char *encoding, BfRecoder **out, BfError *err)
 
 	BF_NEW(a, r, 1, err);
 	if (!open_iconv(encoding, &r->state))
-		BF_FAIL(err, BF_ERR_UNSUPPORTED, "the C library cannot convert encoding %s", encoding);
+	{
+		bf_error(err, BF_ERR_UNSUPPORTED, "the C library cannot convert encoding %s", encoding);
+		err->hint = "Set option \"encoding\" to a name that the server's \"iconv -l\" lists.";
+		return BF_ERR_UNSUPPORTED;
+	}
 	if (!bf_arena_on_cleanup(a, close_iconv, r->state))
 	{
 		close_iconv(r->state);
@@ -59,8 +65,27 @@ bf_recoder_new(BfArena *a, const char *encoding, BfRecoder **out, BfError *err)
 	r->unit_bytes = strncmp(encoding, "UTF-16", strlen("UTF-16")) == 0	 ? 2
 					: strncmp(encoding, "UTF-32", strlen("UTF-32")) == 0 ? 4
 																		 : 1;
+	r->is_johab = strcmp(encoding, "JOHAB") == 0 || strstr(encoding, "CP1361") != NULL;
 	*out = r;
 	return BF_OK;
+}
+
+/* In JOHAB, glibc reads the backslash as a won sign, whereas PostgreSQL and Windows keep it. No
+ * other character becomes that sign. Returns the new end of the text. */
+static char *
+restore_backslashes(char *text, const char *end)
+{
+	const size_t n = strlen(WON_SIGN);
+	char *out = text;
+
+	while (text < end)
+	{
+		const bool is_won = (size_t) (end - text) >= n && memcmp(text, WON_SIGN, n) == 0;
+
+		*out++ = (char) (is_won ? '\\' : *text);
+		text += is_won ? n : 1;
+	}
+	return out;
 }
 
 /* Converts as much as has room, and sets *why to the errno that has stopped it, or to 0. Without
@@ -74,6 +99,8 @@ step(const BfRecoder *r, char **in, size_t *n_in, BfBuffer *to, int *why, BfErro
 	BF_TRY(bf_buffer_reserve(to, room + 1, err));
 	out = (char *) to->data + to->len;
 	*why = iconv(r->state, in, n_in, &out, &room) == (size_t) -1 ? errno : 0;
+	if (r->is_johab)
+		out = restore_backslashes((char *) to->data + to->len, out);
 	to->len = (size_t) (out - (char *) to->data);
 	return BF_OK;
 }

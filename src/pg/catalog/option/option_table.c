@@ -107,23 +107,18 @@ iconv_name(const char *given)
 																	  : name;
 }
 
+/* Release 0.6 took names that iconv lacks, such as UTF-16-LE. Such a table fails when it is read. */
 static void
 check_encoding(const BfOption *d, const char *value)
 {
 	const char *name = iconv_name(value);
 
-	if (name != NULL && !bf_recode_knows(name))
+	if (name != NULL && !bf_recode_knows(name) && !may_be_old(d->name, value))
 		ereport(ERROR,
 				(errcode(ERRCODE_FDW_INVALID_ATTRIBUTE_VALUE),
 				 errmsg("option \"%s\" cannot be \"%s\"", d->name, value),
 				 errhint("It can be WIN1252, SJIS, UTF-16LE, or another name that the server's "
 						 "\"iconv -l\" lists.")));
-	if (name != NULL && (strcmp(name, "JOHAB") == 0 || strstr(name, "CP1361") != NULL) &&
-		!may_be_old(d->name, value))
-		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-						errmsg("option \"%s\" cannot be \"%s\"", d->name, value),
-						errdetail("The C library reads each backslash in it as a won sign."),
-						errhint("Convert the files to UTF-8, and drop the option.")));
 }
 
 static void

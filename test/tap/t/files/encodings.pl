@@ -2,10 +2,11 @@
 use strict;
 use warnings;
 use Encode qw(encode);
+use PostgreSQL::Test::Utils;
 use Test::More;
 use FlatFiles qw(flat_files said rows create read_as has);
 
-flat_files('encodings');
+my ($node) = flat_files('encodings');
 my $columns = 'name text, n int';
 
 sub text_of { my ($name) = @_; return "name,n\n$name,1\n"; }
@@ -24,7 +25,14 @@ for my $case ([ 'WIN1251', 'cp1251', "\x{434}\x{456}\x{457}" ], [ 'WIN1250', 'cp
 is(said(qq{ALTER TABLE f OPTIONS (SET encoding '$_')}), q{}, "PostgreSQL's name $_ is known")
   for qw(EUC_CN EUC_KR KOI8U WIN866 WIN874 GB18030), (map { "LATIN$_" } 1 .. 10), (map { "WIN125$_" } 0 .. 8), map { "ISO_8859_$_" } 5 .. 8;
 has(said(qq{ALTER TABLE f OPTIONS (SET encoding '$_')}), [ 'ERROR', 'iconv -l' ], "'$_' is no encoding") for 'klingon', 'CP1252//IGNORE', 'SQL_ASCII', q{};
-has(said(qq{ALTER TABLE f OPTIONS (SET encoding '$_')}), [ 'ERROR', 'backslash', 'UTF-8' ], "'$_' would lose its backslashes") for qw(JOHAB cp1361);
+is(read_as(text_of("\\\x88\x61\xe0\x5c\\"), $columns, "encoding '$_'"), row_of("\\\x{ac00}\x{5978}\\"), "'$_' keeps its backslashes") for qw(JOHAB cp1361);
+
+# Release 0.6 took any name that begins with UTF-16.
+said(q{UPDATE pg_foreign_table SET ftoptions = array_replace(ftoptions, 'encoding=cp1361', 'encoding=UTF-16-LE')});
+has(rows(), [ 'ERROR', 'UTF-16-LE', 'HINT', '"encoding"' ], 'a stored name that iconv lacks is an error');
+is(said(q{ALTER FOREIGN TABLE f OPTIONS (ADD invalid_text 'replace')}), q{}, '... that leaves the table alterable');
+my $dump = (run_command([ 'pg_dump', '--clean', '--if-exists', '--table=f', $node->connstr('postgres') ]))[0];
+is(($node->psql('postgres', $dump))[2], q{}, '... and its dump whole');
 is(read_as("name\nVi\xea\xf2t\n", 'name text', q{encoding 'WIN1258'}), encode('UTF-8', "Vi\x{1ec7}t"), 'a letter and its accent become one character');
 
 for my $encoding (qw(UTF-8 UTF-16LE UTF-16BE UTF-32LE UTF-32BE))
