@@ -17,11 +17,14 @@ bifang_set_rules(const BifangMirrorSet *set)
 	return OidIsValid(set->schema) ? &bf_rules_of_schema : &bf_rules_of_single;
 }
 
-/* The database that a set follows. Zero stands for a part that is not known yet. */
+/* The database that a set follows, and the WAL that its positions belong to. Zero stands for a part
+ * that is not known yet. */
 typedef struct Source
 {
 	uint64 cluster;
 	uint64 database;
+	uint64 wal_cluster; /* differs from `cluster` in a local set of a restored dump */
+	uint64 timeline;	/* not known of a local set, whose positions are part of its own WAL */
 } Source;
 
 /* remote/remote.c describes the history. */
@@ -32,10 +35,11 @@ source_of(const BifangMirrorSet *set)
 	char *rest = unconstify(char *, set->history);
 
 	if (bifang_set_is_local(set))
-		return (Source){GetSystemIdentifier(), MyDatabaseId};
+		return (Source){GetSystemIdentifier(), MyDatabaseId,
+						set->holder != NULL ? strtou64(set->holder, NULL, 10) : 0};
 	for (size_t i = 0; rest != NULL && i < lengthof(numbers); i++)
 		numbers[i] = strtou64(rest, &rest, 10);
-	return (Source){numbers[0], numbers[5]};
+	return (Source){numbers[0], numbers[5], numbers[0], numbers[2]};
 }
 
 static bool
@@ -58,6 +62,18 @@ bool
 bifang_set_shares_local_source(const BifangMirrorSet *set)
 {
 	return bifang_sets_share_source(set, &(BifangMirrorSet){0});
+}
+
+/* A system identifier begins with the time of the cluster's creation. */
+bool
+bifang_set_has_earlier_wal(const BifangMirrorSet *set, const BifangMirrorSet *other)
+{
+	const Source a = source_of(set);
+	const Source b = source_of(other);
+
+	if (!may_be_equal(a.wal_cluster, b.wal_cluster))
+		return a.wal_cluster < b.wal_cluster;
+	return !may_be_equal(a.timeline, b.timeline) && a.timeline < b.timeline;
 }
 
 BfSourceShape *

@@ -208,6 +208,11 @@ bifang_set_is_local(const BifangMirrorSet *set)
 extern bool bifang_sets_share_source(const BifangMirrorSet *a, const BifangMirrorSet *b);
 /* True if the set shares its source with the single mirrors, perhaps through a foreign server. */
 extern bool bifang_set_shares_local_source(const BifangMirrorSet *set);
+/*
+ * True if `other` has met a failover or a replacement of their source that `set` has not. Their
+ * positions cannot be compared then.
+ */
+extern bool bifang_set_has_earlier_wal(const BifangMirrorSet *set, const BifangMirrorSet *other);
 
 /* Returns a mirror set's lock key: the OID of its schema, or of a single mirror's table. */
 static inline Oid

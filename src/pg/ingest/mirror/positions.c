@@ -157,8 +157,9 @@ is_behind_other_set(Check *c, const BifangMirror *m, const BifangMirror *other)
 	if (!bifang_sets_share_source(&set, &other_set) || bifang_other_sets_are_acknowledged(m) ||
 		bifang_other_sets_are_acknowledged(other))
 		return false;
-	return m->state != BIFANG_MIRROR_FOLLOWING ||
-		   (other->changed_lsn > set.applied_lsn && !stays_unchanged(m, other, &c->waited_ms));
+	return m->state != BIFANG_MIRROR_FOLLOWING || bifang_set_has_earlier_wal(&set, &other_set) ||
+		   (other->changed_lsn > set.applied_lsn && !bifang_set_has_earlier_wal(&other_set, &set) &&
+			!stays_unchanged(m, other, &c->waited_ms));
 }
 
 static void

@@ -343,12 +343,13 @@ run_further_pass(BifangRun *r, bool is_exact)
 
 /* The steps of a copy wait for the position, and so does a join with another set's mirror. */
 static bool
-is_worth_storing(const BifangRun *r, TimestampTz stored_at, XLogRecPtr stored_lsn)
+is_worth_storing(const BifangRun *r, const BifangMirrorSet *stored)
 {
-	bool worth =
-		r->must_store || r->runner != BIFANG_RUNNER_FOLLOWER || r->rows > 0 ||
-		r->set->error != NULL ||
-		TimestampDifferenceExceeds(stored_at, r->set->applied_at, bifang_worker_naptime_s * 1000);
+	const XLogRecPtr stored_lsn = stored->applied_lsn;
+	bool worth = r->must_store || r->runner != BIFANG_RUNNER_FOLLOWER || r->rows > 0 ||
+				 r->set->error != NULL || bifang_set_has_earlier_wal(stored, r->set) ||
+				 TimestampDifferenceExceeds(stored->applied_at, r->set->applied_at,
+											bifang_worker_naptime_s * 1000);
 
 	bifang_foreach (const BifangMirror, m, r->set->mirrors)
 		worth |= m->is_changed || m->is_removed ||
@@ -363,8 +364,7 @@ void
 bifang_run_round(BifangRun *r)
 {
 	BifangMirrorSet *set = r->set;
-	const TimestampTz stored_at = set->applied_at;
-	const XLogRecPtr stored_lsn = set->applied_lsn;
+	const BifangMirrorSet stored = *set;
 	const char *problem = r->renews_slot ? "" : bifang_round_open(r);
 
 	bifang_catalog_check_adopted();
@@ -388,10 +388,10 @@ bifang_run_round(BifangRun *r)
 	/* A single mirror that waits for its copy has no age of its own. */
 	if (!bifang_set_rules(set)->follows_schema &&
 		bifang_mirror_lacks_rows(linitial(set->mirrors)) && r->rows == 0)
-		set->applied_at = stored_at;
+		set->applied_at = stored.applied_at;
 	bifang_staging_sweep(set);
 	bifang_faults_record(set);
-	r->is_stored = is_worth_storing(r, stored_at, stored_lsn);
+	r->is_stored = is_worth_storing(r, &stored);
 	set->error = NULL;
 	if (r->is_stored)
 		bifang_set_store(set);

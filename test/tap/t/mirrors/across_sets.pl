@@ -119,6 +119,7 @@ sub beside_single
 	is(sql("BEGIN; UPDATE shop.a SET n = n - 5; UPDATE h SET n = n + 5; COMMIT; $of_one $sum"), '40001', 'but not if it is ahead');
 	is(sql("$ingest{copy} BEGIN; UPDATE shop.a SET n = n + 5; UPDATE h SET n = n - 5; COMMIT; $ingest{copy} $sum"), '40001', 'or behind');
 	is(sql("$of_one $sum"), 10, 'until its ingest');
+	is(sql(q{BEGIN; UPDATE bifang.schema_mirror SET holder = '1/1 ' WHERE target_schema = 'copy';} . "$total; ROLLBACK"), '40001', 'the positions in a dump are those of another cluster');
 	sql(q{SELECT FROM bifang.acknowledge('one'); SELECT FROM bifang.reload_mirror('one')});
 	is(sql($sum), '40001', 'a reload takes its consent back');
 	return sql($all);
@@ -232,6 +233,29 @@ sub on_standby
 	return is(sql("$ingest{bank_copy} $total"), '40001', 'the check goes on too');
 }
 
+# The new primary lacks a transaction, and writes its own WAL at the positions that the mirrors have passed.
+sub source_fails_over
+{
+	my $next = PostgreSQL::Test::Cluster->new('next_source', install_path => $source->install_path);
+	my $more_wal = 'SELECT pg_current_xact_id(); SELECT pg_switch_wal(); SELECT pg_current_xact_id();';
+
+	sql($all);
+	$source->backup('base');
+	$next->init_from_backup($source, 'base', has_streaming => 1);
+	transfer();
+	app($more_wal x 6);
+	is(sql("$all $total"), 167, 'both schemas have a transaction that the next primary lacks');
+	$there->quit;
+	$source->stop;
+	$next->start;
+	$next->promote;
+	($source, $there) = ($next, open_session($next));
+	app($more_wal x 2);
+	sql("ALTER SERVER app OPTIONS (SET port '@{[ $next->port ]}')");
+	is(sql("$ingest{copy} $total"), '40001', 'positions on two timelines have no common moment');
+	return is(sql("$all $total"), 167, 'until both schemas have met the new primary');
+}
+
 sub acknowledged
 {
 	transfer();
@@ -254,6 +278,7 @@ for my $kind (qw(local remote))
 	other_servers($kind);
 	acknowledged();
 	on_standby($kind);
+	source_fails_over() if $kind eq 'remote';
 	$_->quit for $here, $there;
 	$_->stop for $lake, $kind eq 'remote' ? $source : ();
 }
