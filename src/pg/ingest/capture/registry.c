@@ -3,10 +3,13 @@
  */
 #include "pg/ingest/capture/registry.h"
 
+#include "catalog/namespace.h"
 #include "catalog/pg_class.h"
 #include "foreign/foreign.h"
 #include "storage/lmgr.h"
 #include "utils/lsyscache.h"
+#include "utils/pg_lsn.h"
+#include "utils/rel.h"
 
 #include "pg/catalog/log/ledgers.h"
 #include "pg/catalog/rows/mapper.h"
@@ -104,7 +107,8 @@ static const BifangFields mirror_fields = {"schema_mirror_table", sizeof(BifangM
 enum
 {
 	COLUMN_SCHEMA = 1,
-	COLUMN_TARGET
+	COLUMN_TARGET,
+	COLUMN_CHANGED_LSN = 44
 };
 
 List *
@@ -123,6 +127,30 @@ List *
 bifang_mirrors_of_schema(Oid schema)
 {
 	return bifang_fields_read(&mirror_fields, NULL, COLUMN_SCHEMA, schema, NULL);
+}
+
+/* Followers ask in each round, so the rows are not converted. Until the extension is
+ * updated, the table lacks the column. */
+List *
+bifang_schemas_changed(XLogRecPtr after, XLogRecPtr until)
+{
+	List *schemas = NIL;
+	BifangCursor c;
+
+	Assert(mirror_offsets[COLUMN_CHANGED_LSN - 1] == MIRROR(changed_lsn));
+	bifang_cursor_open(&c, &mirror_fields, &(BifangLookup){0});
+	while (RelationGetNumberOfAttributes(c.rel) >= COLUMN_CHANGED_LSN &&
+		   bifang_cursor_next(&c, NULL))
+	{
+		const Datum value = bifang_cursor_value(&c, COLUMN_CHANGED_LSN);
+
+		if (value != 0 && DatumGetLSN(value) > after && DatumGetLSN(value) <= until)
+			schemas = list_append_unique_oid(
+				schemas, get_namespace_oid(
+							 NameStr(*DatumGetName(bifang_cursor_value(&c, COLUMN_SCHEMA))), true));
+	}
+	bifang_cursor_close(&c);
+	return schemas;
 }
 
 List *

@@ -19,6 +19,8 @@ extern List *bifang_schema_sets(void);
 extern List *bifang_schema_sets_seen(Snapshot snap);
 /* Returns the latest state of a schema's mirrors (BifangMirror *), only to be read. */
 extern List *bifang_mirrors_of_schema(Oid schema);
+/* Returns the OIDs of the schemas that have a mirror whose changed_lsn lies in (after, until]. */
+extern List *bifang_schemas_changed(XLogRecPtr after, XLogRecPtr until);
 /* Returns the state of a mirrored schema with its mirrors, or NULL for any other schema. */
 extern BifangMirrorSet *bifang_set_of_schema(Oid schema);
 /* Returns the mirrored schema that this foreign table is a mirror in, or InvalidOid. */

@@ -303,17 +303,16 @@ bifang_positions_check(Snapshot snap, List *mirrors)
 bool
 bifang_other_set_is_ahead(const BifangMirrorSet *set, XLogRecPtr lsn)
 {
-	List *mirrors = NIL;
+	const List *changed = bifang_schemas_changed(lsn, set->applied_lsn);
 
-	bifang_foreach (const BifangMirrorSet, other, bifang_schema_sets())
-		if (other->schema != set->schema && other->applied_lsn > lsn &&
+	bifang_foreach (const BifangMirrorSet, other, changed != NIL ? bifang_schema_sets() : NIL)
+		if (other->schema != set->schema && list_member_oid(changed, other->schema) &&
 			bifang_sets_share_source(set, other))
-			mirrors = list_concat(mirrors, bifang_mirrors_of_schema(other->schema));
+			return true;
 	bifang_foreach (const BifangMirrorSet, single,
 					bifang_set_shares_local_source(set) ? bifang_singles() : NIL)
-		mirrors = list_concat(mirrors, single->mirrors);
-	bifang_foreach (const BifangMirror, m, mirrors)
-		if (m->changed_lsn > lsn && m->changed_lsn <= set->applied_lsn)
-			return true;
+		bifang_foreach (const BifangMirror, m, single->mirrors)
+			if (m->changed_lsn > lsn && m->changed_lsn <= set->applied_lsn)
+				return true;
 	return false;
 }
