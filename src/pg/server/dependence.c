@@ -176,7 +176,8 @@ note_function(Oid function, void *arg)
 	found->reads_settings |= volatility == PROVOLATILE_STABLE && function != F_NOW &&
 							 function != F_TRANSACTION_TIMESTAMP;
 	found->reads_unknown_settings |=
-		volatility == PROVOLATILE_STABLE && function >= FirstNormalObjectId;
+		volatility == PROVOLATILE_STABLE &&
+		(function >= FirstNormalObjectId || function == F_STATEMENT_TIMESTAMP);
 	found->sets_settings |= function == F_SET_CONFIG;
 	found->may_set_settings |=
 		volatility == PROVOLATILE_VOLATILE && function >= FirstGenbkiObjectId;
@@ -278,19 +279,20 @@ bifang_expression_dependence(BifangDependences *all, const void *e)
 static BifangDependence
 of_node(BifangDependences *all, const Plan *plan)
 {
+	const ModifyTable *modify = (const ModifyTable *) plan;
 	BifangDependence d = bifang_expression_dependence(all, bifang_plan_expressions(plan));
+	BifangDependence actions;
 
-	if (IsA(plan, ModifyTable))
-		d.may_set_settings |= bifang_target_may_set_settings(
-			rt_fetch(((const ModifyTable *) plan)->nominalRelation, all->stmt->rtable)->relid);
+	if (!IsA(plan, ModifyTable))
+		return d;
+	actions = bifang_expression_dependence(
+		all, list_make4(modify->onConflictSet, modify->onConflictWhere, modify->mergeActionLists,
+						modify->withCheckOptionLists));
+	d.sets_settings |= actions.sets_settings;
+	d.may_set_settings |=
+		actions.may_set_settings ||
+		bifang_target_may_set_settings(rt_fetch(modify->nominalRelation, all->stmt->rtable)->relid);
 	return d;
-}
-
-bool
-bifang_node_may_set_settings(BifangDependences *all, const Plan *plan)
-{
-	return bifang_plan_dependence(all, plan).may_set_settings &&
-		   of_node(all, plan).may_set_settings;
 }
 
 static BifangDependence

@@ -23,11 +23,12 @@ typedef struct BifangDependence
 	bool rehashes; /* there is a hashed subquery with parameters */
 	/* An expression can fail for ordinary values (bifang_is_often_guarded). */
 	bool wants_guard;
-	bool reads_settings;		 /* a stable function other than now() is called */
-	List *named_settings;		 /* String nodes: the constant names that current_setting() gets */
-	bool reads_unknown_settings; /* it gets another name, or a user's stable function is called */
-	bool sets_settings;			 /* set_config() is called */
-	bool may_set_settings;		 /* a user's volatile function is called, also by a written table */
+	bool reads_settings;  /* a stable function other than now() is called */
+	List *named_settings; /* String nodes: the constant names that current_setting() gets */
+	/* It gets another name, or a user's stable function or statement_timestamp() is called. */
+	bool reads_unknown_settings;
+	bool sets_settings;	   /* set_config() is called */
+	bool may_set_settings; /* a user's volatile function is called, also by a written table */
 } BifangDependence;
 
 extern void bifang_dependence_add(BifangDependence *to, BifangDependence more);
@@ -46,9 +47,6 @@ extern BifangDependence bifang_plan_dependence(BifangDependences *all, const Pla
  * expression, a list or NULL. It may also be a query or a part of one, for which `all` is NULL.
  */
 extern BifangDependence bifang_expression_dependence(BifangDependences *all, const void *e);
-
-/* True if the node itself, without its inputs, can change a setting. */
-extern bool bifang_node_may_set_settings(BifangDependences *all, const Plan *plan);
 
 /* Returns the node's own expressions, as a list that may contain lists and NULLs. */
 extern List *bifang_plan_expressions(const Plan *plan);

@@ -87,13 +87,18 @@ build_operators(State *s)
 }
 
 /* Programs read the settings when they are compiled, and the executor reads them for each row. So
- * the programs of a cursor wait for its first row. */
+ * the programs wait for the first row in a cursor, and where a trigger may run before that row. The
+ * writer of a lake table asks for the fields of its input earlier. */
 static void
 build_or_defer(State *s)
 {
 	BifangEngine *e = s->node.engine;
+	const BifangDependence whole = s->node.substitute->place.statement->whole;
+	const bool may_wait = whole.may_set_settings &&
+						  s->node.substitute->kind != &bifang_write_kind &&
+						  (e->estate->es_top_eflags & EXEC_FLAG_EXPLAIN_ONLY) == 0;
 
-	if (!s->node.substitute->place.statement->whole.reads_settings || !bifang_starts_cursor())
+	if (!whole.reads_settings || !(may_wait || bifang_starts_cursor()))
 	{
 		build_operators(s);
 		return;

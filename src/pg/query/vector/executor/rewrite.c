@@ -84,6 +84,13 @@ limit_below(const Plan *plan, const BifangNodeDemands *place)
 	return bifang_expression_refusal(range_of(limit), place, false) == NULL ? limit : NULL;
 }
 
+static bool
+may_set_settings(const BifangNodeDemands *place, const Plan *plan)
+{
+	return bifang_plan_dependence(place->statement->dependences, plan).may_set_settings;
+}
+
+/* One input of a node can change a setting before or between the rows of another. */
 static BifangNodeDemands
 place_below(const Plan *plan, BifangNodeDemands place, bool is_inner)
 {
@@ -100,9 +107,10 @@ place_below(const Plan *plan, BifangNodeDemands place, bool is_inner)
 	below.ordered = !IsA(plan, Sort) && !IsA(plan, Hash);
 	below.stops_early =
 		!reads_all && (place.stops_early || IsA(plan, Limit) || IsA(plan, MergeJoin) || is_inner);
-	below.settings_may_change = (place.settings_may_change && !reads_all) ||
-								bifang_node_may_set_settings(place.statement->dependences, plan);
-	below.starts_late = place.starts_late || (place.settings_may_change && IsA(plan, Append));
+	below.settings_may_change =
+		(place.settings_may_change && !reads_all) || may_set_settings(&place, plan);
+	below.starts_late = place.starts_late || (below.settings_may_change && IsA(plan, Append)) ||
+						may_set_settings(&place, is_inner ? plan->lefttree : plan->righttree);
 	below.repeats =
 		keeps_its_input(plan) && bifang_may_materialize(place.statement, plan, NULL)
 			? false
@@ -262,6 +270,7 @@ rewrite_written(ModifyTable *modify, BifangNodeDemands place)
 	place.statement->fixed_params = bms_add_member(place.statement->fixed_params, modify->epqParam);
 	place = place_below(&modify->plan, place, false);
 	place.rechecked = place.stops_early = false;
+	place.starts_late |= place.settings_may_change;
 	s = input != NULL ? try_substitute(input, &bifang_write_kind, place) : NULL;
 	if (s == NULL)
 		return false;

@@ -31,7 +31,7 @@ typedef struct BifangEngine
 	MemoryContext cxt;
 	List *built;   /* BifangBuilt *: all operators, each after its inputs */
 	List *streams; /* BfStream ** of the nodes that return rows */
-	List *unbuilt; /* BifangTopNode *: those of a cursor that wait for its first row */
+	List *unbuilt; /* BifangTopNode *: those that wait for the first row */
 	Oid starter;   /* the role that has started the run */
 	BifangScanGroup scans;
 	bool has_parsed_times; /* the server may have cast a member such as "now" to a time */
