@@ -45,7 +45,10 @@ extern PlannedStmt *bifang_plan_statement(Query *q, const BifangPlanner *planner
 
 /* After ExecutorStart(): notes a cursor whose subqueries have become joins that read settings. */
 extern void bifang_watch_joined_settings(const QueryDesc *run);
-/* Before ExecutorRun(): raises 55000 if one of them has changed since that cursor's first fetch. */
+/*
+ * Before ExecutorRun(): lets the run's scans compare their values again. Raises 55000 if a setting
+ * of a cursor's joins has changed since its first fetch.
+ */
 extern void bifang_check_joined_settings(const QueryDesc *run, ScanDirection direction);
 
 /*

@@ -65,7 +65,8 @@ typedef struct BifangPushValue
 	bool by_value;
 	bool needs_run; /* known only when the query runs */
 	bool is_built_in;
-	bool seen; /* in this evaluation */
+	bool can_change; /* while the query runs, by a stable function */
+	bool seen;		 /* in this evaluation */
 	bool known;
 	bool isnull;
 	Datum datum;
@@ -77,9 +78,11 @@ struct BifangPushdown
 	MemoryContext value_cxt; /* of the values */
 	PlanState *node;
 	Index varno;
-	List *conds;
-	List *values; /* of BifangPushValue * */
+	List *clauses; /* borrowed */
+	List *conds;   /* one for each clause */
+	List *values;  /* of BifangPushValue * */
 	bool evaluated;
+	bool reads_zone;		  /* its predicate depends on the session's time zone */
 	const struct pg_tz *zone; /* the session's, at the last evaluation */
 	bool begins_qual;		  /* its first clause is the first that the executor tests */
 };

@@ -330,6 +330,21 @@ bifang_steps_are_usable(const List *steps)
 
 /* ---- zones ---- */
 
+static bool
+has_zone(const BifangMonotonicStep *s)
+{
+	return s->is.kind == BF_STEP_TO_LOCAL || s->is.kind == BF_STEP_FROM_LOCAL;
+}
+
+bool
+bifang_steps_read_zone(const List *steps)
+{
+	bifang_foreach (const BifangMonotonicStep, s, steps)
+		if (has_zone(s) && s->name == NULL)
+			return true;
+	return false;
+}
+
 /* NULL: the name is wrong or may be an abbreviation. The server prefers those to the zones of the
  * same name, and reads them in more than one way. */
 static const pg_tz *
@@ -403,7 +418,7 @@ zone_threshold(const BifangMonotonicStep *s, bf_i128 result, bool latest)
 static bf_i128
 step_threshold(const BifangMonotonicStep *s, bf_i128 result, bool latest)
 {
-	if (s->is.kind == BF_STEP_TO_LOCAL || s->is.kind == BF_STEP_FROM_LOCAL)
+	if (has_zone(s))
 		return zone_threshold(s, result, latest);
 	return bf_step_threshold(&s->is,
 							 bf_step_has_unit(s->is.kind) ? find_unit(s->is.kind, s->name->datum)

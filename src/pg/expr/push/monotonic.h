@@ -37,6 +37,8 @@ extern BifangMonotonicStep *bifang_step_new(BfStepKind kind, Expr *name);
  */
 extern Node *bifang_steps_add(List **steps, const Expr *e);
 extern bool bifang_steps_have(const List *steps, BfStepKind kind);
+/* True if a step converts a time by the session's time zone. */
+extern bool bifang_steps_read_zone(const List *steps);
 /*
  * True if all units and time zones of the steps are known, and each step is monotonic. They must
  * have been evaluated.

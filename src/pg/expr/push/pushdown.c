@@ -4,14 +4,19 @@
 #include "pg/expr/push/internal.h"
 
 #include "access/xact.h"
+#include "catalog/pg_type.h"
 #include "executor/executor.h"
+#include "optimizer/clauses.h"
+#include "optimizer/optimizer.h"
 #include "pgtime.h"
 #include "utils/datum.h"
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
 
+#include "pg/expr/push/monotonic.h"
 #include "pg/server/attempt.h"
 #include "pg/server/built_in.h"
+#include "pg/server/dependence.h"
 #include "pg/server/lists.h"
 #include "pg/server/walkers.h"
 
@@ -41,6 +46,29 @@ runs_subquery(Node *node, ExprContext *context)
 	return node != NULL && expression_tree_walker(node, runs_subquery, context);
 }
 
+/* A clause with a subplan can be pushed for its other parts, so the walk needs the statement. */
+static bool
+can_change(const BifangPushdown *p, Node *e)
+{
+	return contain_mutable_functions(e) &&
+		   bifang_expression_dependence(
+			   contain_subplans(e) ? bifang_dependences_new(p->node->state->es_plannedstmt) : NULL,
+			   e)
+			   .reads_settings;
+}
+
+/* A date or timestamp that is compared with a timestamptz is a local time. */
+static bool
+reads_zone(const BifangCond *c)
+{
+	bifang_foreach (const BifangCond, child, c->children)
+		if (reads_zone(child))
+			return true;
+	return bifang_steps_read_zone(c->cmp.steps) ||
+		   (c->cmp.domain == TIMESTAMPTZOID &&
+			(c->cmp.value_type == DATEOID || c->cmp.value_type == TIMESTAMPOID));
+}
+
 BifangPushdown *
 bifang_pushdown_new(List *clauses, Index varno, PlanState *node)
 {
@@ -56,6 +84,8 @@ bifang_pushdown_new(List *clauses, Index varno, PlanState *node)
 					 equal(linitial(clauses), linitial(node->plan->qual));
 	bifang_foreach (Node, clause, clauses)
 		p->conds = lappend(p->conds, bifang_push_parse(&parser, clause, false));
+	p->clauses = clauses;
+	p->reads_zone = reads_zone(&(BifangCond){.children = p->conds});
 	p->values = parser.values;
 	bifang_foreach (BifangPushValue, v, p->values)
 	{
@@ -64,6 +94,7 @@ bifang_pushdown_new(List *clauses, Index varno, PlanState *node)
 		{
 			v->needs_run = needs_run((Node *) v->expr, node);
 			v->is_built_in = bifang_is_built_in((Node *) v->expr);
+			v->can_change = can_change(p, (Node *) v->expr);
 			v->state = ExecInitExpr(v->expr, node);
 		}
 	}
@@ -239,4 +270,55 @@ bifang_pushdown_eval(BifangPushdown *p, bool explain)
 	p->evaluated = true;
 	p->zone = session_timezone;
 	return e.changed;
+}
+
+/* ---- values that change during a scan ---- */
+
+/* The copy of an expanded array is flat, as the earlier value is. */
+static void
+compare_value(const BifangPushValue *v, ExprContext *econtext, volatile bool *is_same)
+{
+	MemoryContext old = MemoryContextSwitchTo(econtext->ecxt_per_tuple_memory);
+	bool isnull;
+	const Datum datum = ExecEvalExpr(v->state, econtext, &isnull);
+
+	*is_same = same_value(v, true, isnull, isnull ? 0 : datumCopy(datum, v->by_value, v->len));
+	MemoryContextSwitchTo(old);
+}
+
+/* A value that fails now has changed. The executor raises the error if a row gets that far. */
+static bool
+has_same_value(const BifangPushValue *v, ExprContext *econtext)
+{
+	BfStatus status pg_attribute_unused();
+	volatile bool is_same = false;
+
+	if (v->is_built_in)
+		BIFANG_GUARDED_BY(bifang_drop_data_error, status, compare_value(v, econtext, &is_same),
+						  NULL);
+	else
+		compare_value(v, econtext, &is_same);
+	return is_same;
+}
+
+/* The values are in the order of their evaluation, so one that guards another is compared first. */
+bool
+bifang_pushdown_is_current(BifangPushdown *p)
+{
+	if (p->reads_zone && p->zone != session_timezone)
+		return false;
+	bifang_foreach (const BifangPushValue, v, p->values)
+		if (v->can_change && v->known && !has_same_value(v, p->node->ps_ExprContext))
+			return false;
+	return true;
+}
+
+void
+bifang_pushdown_drop_changing(BifangPushdown *p)
+{
+	bifang_foreach (Node, clause, p->clauses)
+		if (can_change(p, clause))
+			*(BifangCond *) list_nth(p->conds, foreach_current_index(clause)) =
+				(BifangCond){BIFANG_COND_UNKNOWN, .value = -1};
+	p->evaluated = false;
 }

@@ -11,6 +11,7 @@
 
 #include "pg/facade/sample.h"
 #include "pg/query/executor/node.h"
+#include "pg/query/executor/run.h"
 #include "pg/scan/read/scan.h"
 
 /* sieve.c */
@@ -20,6 +21,10 @@ typedef struct BifangSieve BifangSieve;
 extern BifangSieve *bifang_sieve_new(ForeignScanState *node, BifangScan *s);
 /* Drops rows of the scan's new batch that fail a condition. */
 extern void bifang_sieve_batch(BifangSieve *v);
+/* False if a setting has changed that one of its conditions was compiled with. */
+extern bool bifang_sieve_is_current(const BifangSieve *v);
+/* From now on it ends before the first condition that depends on a setting. */
+extern void bifang_sieve_drop_changing(BifangSieve *v);
 /* The number of the first condition that has been found to need the executor, from 1; 0: none. */
 extern int bifang_sieve_first_left(const BifangSieve *v);
 
@@ -52,9 +57,24 @@ typedef struct BifangScanNode
 	/* Called once, when the scan's parameters have their values; may be NULL. */
 	void (*before_reading)(void *arg, BifangScan *scan);
 	void *before_reading_arg;
+	bool has_run;
+	BifangWatchedRun *run; /* NULL: no condition that drops rows depends on a setting */
+	uint64 checked_fetch;  /* the run's last fetch in which the values were checked */
+	bool has_resumed;	   /* after a value had changed */
 } BifangScanNode;
 
 /* The scan's next slice, of rows that have passed the sieve; false at the end. */
 extern bool bifang_node_fill(ForeignScanState *node);
+
+/* changing_values.c */
+
+/* Before the scan's first row: sets BifangScanNode.run if a condition depends on a setting. */
+extern void bifang_node_watch_values(ForeignScanState *node);
+/* Before a later row: if a value has changed, lets the scan go on without it, or raises 55000. */
+extern void bifang_node_check_values(ForeignScanState *node);
+/* Drops those rows of a new batch that the scan had passed at that change. */
+extern void bifang_node_drop_passed(ForeignScanState *node);
+/* True if the conditions read an application's own setting, and that can change during the scan. */
+extern bool bifang_node_expects_changes(ForeignScanState *node, bool is_cursor);
 
 #endif

@@ -155,6 +155,10 @@ read_batch(ForeignScanState *node)
 	if (!n->started)
 	{
 		/* The first row, or the first after a rescan: parameters have their values now. */
+		if (!n->has_run)
+			bifang_node_watch_values(node);
+		n->has_run = true;
+		n->checked_fetch = n->run != NULL ? n->run->fetches : 0;
 		bifang_scan_restart(n->scan);
 		if (n->sampler != NULL)
 			bifang_sampler_restart(n->sampler);
@@ -178,6 +182,8 @@ bifang_node_fill(ForeignScanState *node)
 		bifang_sieve_batch(n->sieve);
 		if (n->sampler != NULL)
 			bifang_sampler_narrow(n->sampler);
+		if (n->has_resumed)
+			bifang_node_drop_passed(node);
 	}
 	return true;
 }

@@ -74,6 +74,8 @@ store_row(ForeignScanState *node)
 	/* Somebody above may have made a tuple of the last row; else there is nothing to clear. */
 	if (unlikely(((HeapTupleTableSlot *) slot)->tuple != NULL))
 		ExecClearTuple(slot);
+	if (unlikely(n->run != NULL) && (n->run->sets_settings || n->checked_fetch != n->run->fetches))
+		bifang_node_check_values(node);
 	if (unlikely(slice->row >= slice->n) && !fill_scan(node, n))
 		return false;
 	row = slice->row++;

@@ -10,6 +10,7 @@
 #include "pg/query/executor/internal.h"
 
 #include "executor/tuptable.h"
+#include "optimizer/optimizer.h"
 #include "utils/fmgroids.h"
 
 #include "pg/expr/json/use.h"
@@ -34,8 +35,10 @@ struct BifangSieve
 	BifangCompiler *compiler; /* NULL: not yet */
 	BifangLanes *lanes;		  /* NULL: there is nothing to do */
 	int32 condition;
-	bool complete;	/* that is all of the node's */
-	int first_left; /* of the conditions, from 1; 0: none */
+	bool complete;		  /* that is all of the node's */
+	int first_left;		  /* of the conditions, from 1; 0: none */
+	bool reads_settings;  /* its condition does */
+	bool spares_settings; /* it must not */
 };
 
 BifangSieve *
@@ -89,8 +92,13 @@ prepare(BifangSieve *v)
 	v->condition = BF_EXPR_NONE;
 	for (int i = 0; i < n && v->first_left == 0; i++)
 	{
-		const int32 longer = bifang_compile_clause(v->compiler, v->condition, list_nth(clauses, i));
+		Expr *clause = list_nth(clauses, i);
+		const bool reads = contain_mutable_functions((Node *) clause);
+		const int32 longer = reads && v->spares_settings
+								 ? BF_EXPR_NONE
+								 : bifang_compile_clause(v->compiler, v->condition, clause);
 
+		v->reads_settings |= reads && longer != BF_EXPR_NONE;
 		v->first_left = longer == BF_EXPR_NONE ? i + 1 : 0;
 		v->condition = longer == BF_EXPR_NONE ? v->condition : longer;
 	}
@@ -104,6 +112,18 @@ int
 bifang_sieve_first_left(const BifangSieve *v)
 {
 	return v->first_left;
+}
+
+bool
+bifang_sieve_is_current(const BifangSieve *v)
+{
+	return !v->reads_settings || bifang_compiler_is_current(v->compiler);
+}
+
+void
+bifang_sieve_drop_changing(BifangSieve *v)
+{
+	*v = (BifangSieve){v->node, v->scan, v->rows_seen, .spares_settings = true};
 }
 
 void

@@ -18,9 +18,10 @@
 #include "optimizer/paths.h"
 
 #include "pg/query/planner/cost.h"
-#include "pg/query/executor/node.h"
+#include "pg/query/executor/internal.h"
 #include "pg/query/planner/plan.h"
 #include "pg/query/planner/top.h"
+#include "pg/server/cursor.h"
 #include "pg/server/custom.h"
 #include "pg/server/settings.h"
 
@@ -32,6 +33,7 @@
 typedef struct State
 {
 	CustomScanState css;
+	bool is_cursor;
 	bool tried;
 	bool proved;
 } State;
@@ -41,17 +43,20 @@ typedef struct State
 static void
 begin(CustomScanState *node, EState *estate, int eflags)
 {
+	((State *) node)->is_cursor = bifang_starts_cursor();
 	outerPlanState(node) = ExecInitNode(outerPlan(node->ss.ps.plan), estate, eflags);
 	Assert(IsA(outerPlanState(node), SortState) &&
 		   (eflags & (EXEC_FLAG_BACKWARD | EXEC_FLAG_MARK)) == 0);
 }
 
+/* A sort reads all rows before a setting can change, and a scan in stored order cannot resume. */
 static bool
 put_in_order(CustomScanState *node, PlanState *ps)
 {
 	List *private = ((CustomScan *) node->ss.ps.plan)->custom_private;
 
 	return bifang_scan_of(ps) != NULL &&
+		   !bifang_node_expects_changes((ForeignScanState *) ps, ((State *) node)->is_cursor) &&
 		   bifang_scan_order_by(bifang_scan_of(ps), ((ScanState *) ps)->ss_currentRelation,
 								ps->state->es_snapshot, linitial(private),
 								boolVal(lsecond(private)), ps->plan->plan_rows);

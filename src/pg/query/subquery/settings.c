@@ -13,11 +13,11 @@
 
 #include "pg/query/hooks.h"
 
-#include "lib/ilist.h"
 #include "nodes/makefuncs.h"
 #include "rewrite/rewriteManip.h"
 #include "utils/guc.h"
 
+#include "pg/query/executor/run.h"
 #include "pg/server/cursor.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
@@ -29,18 +29,6 @@
 /* What the server's stable functions read, apart from bifang_printing_settings. */
 static const char *const session_settings[] = {"role", "session_authorization", "search_path",
 											   "default_text_search_config"};
-
-/* An open cursor whose joins read settings. It lives in the memory of its run. */
-typedef struct Watch
-{
-	dlist_node link;
-	const EState *run;
-	const List *names;
-	List *values; /* char *, or NULL for a missing setting; NIL before the first fetch */
-	MemoryContextCallback at_end;
-} Watch;
-
-static dlist_head watches = DLIST_STATIC_INIT(watches);
 
 /* ---- planning ---- */
 
@@ -143,46 +131,35 @@ bifang_joins_read_unknown_settings(const PlannedStmt *stmt)
 
 /* ---- fetches ---- */
 
-static void
-end_watch(void *watch)
-{
-	dlist_delete(&((Watch *) watch)->link);
-}
-
 void
 bifang_watch_joined_settings(const QueryDesc *run)
 {
 	const List *names = bifang_starts_cursor() ? noted_settings(run->plannedstmt, KNOWN_NAME) : NIL;
-	Watch *w;
 
-	if (names == NIL)
-		return;
-	w = MemoryContextAlloc(run->estate->es_query_cxt, sizeof *w);
-	*w = (Watch){.run = run->estate, .names = names, .at_end = {end_watch, w}};
-	MemoryContextRegisterResetCallback(run->estate->es_query_cxt, &w->at_end);
-	dlist_push_head(&watches, &w->link);
+	if (names != NIL)
+		bifang_run_of(run->estate)->joined_names = names;
 }
 
 static void
-remember(Watch *w)
+remember(BifangWatchedRun *run)
 {
-	MemoryContext old = MemoryContextSwitchTo(w->run->es_query_cxt);
+	MemoryContext old = MemoryContextSwitchTo(run->estate->es_query_cxt);
 
-	bifang_foreach (String, name, w->names)
+	bifang_foreach (String, name, run->joined_names)
 	{
 		const char *value = GetConfigOption(strVal(name), true, false);
 
-		w->values = lappend(w->values, value != NULL ? pstrdup(value) : NULL);
+		run->joined_values = lappend(run->joined_values, value != NULL ? pstrdup(value) : NULL);
 	}
 	MemoryContextSwitchTo(old);
 }
 
 static void
-compare(const Watch *w)
+compare(const BifangWatchedRun *run)
 {
-	bifang_foreach (String, name, w->names)
+	bifang_foreach (String, name, run->joined_names)
 	{
-		const char *before = list_nth(w->values, foreach_current_index(name));
+		const char *before = list_nth(run->joined_values, foreach_current_index(name));
 		const char *now = GetConfigOption(strVal(name), true, false);
 
 		if (before == NULL || now == NULL ? before != now : strcmp(before, now) != 0)
@@ -197,19 +174,14 @@ compare(const Watch *w)
 }
 
 void
-bifang_check_joined_settings(const QueryDesc *run, ScanDirection direction)
+bifang_check_joined_settings(const QueryDesc *query, ScanDirection direction)
 {
-	dlist_iter it;
+	BifangWatchedRun *run = bifang_run_begin_fetch(query->estate);
 
-	dlist_foreach(it, &watches)
-	{
-		Watch *w = dlist_container(Watch, link, it.cur);
-
-		if (w->run != run->estate || !ScanDirectionIsForward(direction))
-			continue;
-		if (w->values == NIL)
-			remember(w);
-		else
-			compare(w);
-	}
+	if (run == NULL || !ScanDirectionIsForward(direction))
+		return;
+	if (run->joined_values == NIL)
+		remember(run);
+	else
+		compare(run);
 }

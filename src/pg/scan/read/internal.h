@@ -16,6 +16,10 @@
 #include "pg/scan/read/vectors.h"
 #include "scan/data_file.h"
 
+/* scan.c */
+/* Makes a stopped scan begin with the first task of its plan. */
+extern void bifang_scan_rewind(BifangScan *s);
+
 /* scan_columns.c */
 extern void bifang_scan_init_column(BifangScan *s, BifangColumn *c, Form_pg_attribute att);
 /* Matches columns with the schema: which vectors readers are asked for. */

@@ -272,6 +272,28 @@ bifang_scan_tell_left_out(BifangScan *s)
 	s->work->kind->tell_left_out(s);
 }
 
+bool
+bifang_scan_values_are_current(BifangScan *s)
+{
+	return s->pred.push == NULL || bifang_pushdown_is_current(s->pred.push);
+}
+
+void
+bifang_scan_drop_changing_conditions(BifangScan *s)
+{
+	if (s->pred.push != NULL)
+		bifang_pushdown_drop_changing(s->pred.push);
+}
+
+void
+bifang_scan_rewind(BifangScan *s)
+{
+	bf_scan_next_alone(&s->turn.alone, s->turn.alone.step);
+	s->slice.row = 0;
+	s->slice.n = 0;
+	s->cut.rows_max = 0;
+}
+
 /* A further pass would count the same lines again. A shared scan has only a part of them yet. */
 void
 bifang_scan_restart(BifangScan *s)
@@ -282,12 +304,11 @@ bifang_scan_restart(BifangScan *s)
 	s->again |= s->count.units_read > 0;
 	if (s->again)
 		s->order = NULL;
+	s->planned &= !s->resumed.is_on;
+	s->resumed = (BifangScanResumed){0};
 	if (s->pred.push != NULL && s->planned && bifang_pushdown_eval(s->pred.push, s->explain))
 		s->planned = false;
-	bf_scan_next_alone(&s->turn.alone, s->turn.alone.step);
-	s->slice.row = 0;
-	s->slice.n = 0;
-	s->cut.rows_max = 0;
+	bifang_scan_rewind(s);
 }
 
 void

@@ -174,6 +174,10 @@ extern const BfBatch *bifang_scan_batch(const BifangScan *s);
 extern const BfScanUnit *bifang_scan_unit(const BifangScan *s);
 /* To the first row again, or for the first time; predicates take their values anew. */
 extern void bifang_scan_restart(BifangScan *s);
+/* False if a pushed condition has another value now than the one by which the scan skips rows. */
+extern bool bifang_scan_values_are_current(BifangScan *s);
+/* From the next restart or resumption on, no condition that can change skips rows. */
+extern void bifang_scan_drop_changing_conditions(BifangScan *s);
 /* From now on it reads little more than these rows of a lake table's file or ledger, deleted or
  * not. The ranges are borrowed. */
 extern void bifang_scan_restart_at(BifangScan *s, Snapshot snapshot, int64 source, BfRangeSet rows);

@@ -99,6 +99,15 @@ typedef struct BifangScanCut
 	int32 rows_max;					  /* of the last slice, while they grow; 0: none yet */
 } BifangScanCut;
 
+/* Where a run has gone on with a new plan; see resume.h. */
+typedef struct BifangScanResumed
+{
+	bool is_on;		 /* the plan lacks the tasks that the run had passed */
+	bool is_passing; /* the first task has given no row behind `place` yet */
+	bool is_met;	 /* it has given a row at `place` */
+	int64 place;	 /* of the last row before the new plan */
+} BifangScanResumed;
+
 struct BifangScan
 {
 	BifangOptions options;
@@ -119,6 +128,7 @@ struct BifangScan
 	BifangScanTurn turn;
 	BifangScanOpen open;
 	BifangScanCut cut;
+	BifangScanResumed resumed;
 	BifangSlice slice;
 	BifangScanUse use;
 	BifangReadAhead *read_ahead; /* NULL: the backend reads alone */

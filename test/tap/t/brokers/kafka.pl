@@ -44,6 +44,8 @@ is(sql(q{SELECT count(*) FROM a WHERE timestamp >= '2023-11-14 22:13:20'}), 1210
 is(sql(q{SELECT count(*) FROM a WHERE partition = 0 AND timestamp < '2023-11-14 22:13:21'}), 7, 'times need not ascend');
 is(sql('SELECT count(*) FROM a x JOIN a y USING (partition, "offset") WHERE partition < 2'), 1010, 'two scans of a partition at a time');
 is(sql('SELECT (SELECT value FROM a WHERE partition = 0 AND "offset" = g) FROM generate_series(998, 1000) g'), "x998\nx999\n", 'rescans');
+is(sql(q{BEGIN; SET LOCAL app.n = 5; DECLARE c CURSOR FOR SELECT value FROM a WHERE partition = 0 AND "offset" >= current_setting('app.n')::int AND "offset" <= 1 + current_setting('app.n')::int; }
+	. 'FETCH 1 c; SET LOCAL app.n = 8; FETCH ALL c; COMMIT'), "x5\nx8\nx9", 'a cursor goes on behind its last record when a setting changes');
 is(sql(q{ANALYZE a; SELECT reltuples FROM pg_class WHERE relname = 'a'}), 121010, 'ANALYZE');
 
 my $parallel = 'BEGIN; SET LOCAL parallel_setup_cost = 0; SET LOCAL parallel_tuple_cost = 0; SET LOCAL min_parallel_table_scan_size = 0;';
