@@ -311,7 +311,7 @@ run_executor(QueryDesc *query, BIFANG_RUN_PARAMETERS)
 	const Oid dumped = bifang_utility_dumped_table();
 	BifangIdentitySwitch caller = {0};
 
-	bifang_check_joined_settings(query, direction);
+	bifang_begin_fetch(query, direction);
 	if (runs_alone)
 		bifang_capture_set("max_parallel_workers", "0");
 	if (OidIsValid(dumped))

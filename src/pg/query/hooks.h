@@ -49,7 +49,7 @@ extern void bifang_watch_joined_settings(const QueryDesc *run);
  * Before ExecutorRun(): lets the run's scans compare their values again. Raises 55000 if a setting
  * of a cursor's joins has changed since its first fetch.
  */
-extern void bifang_check_joined_settings(const QueryDesc *run, ScanDirection direction);
+extern void bifang_begin_fetch(const QueryDesc *run, ScanDirection direction);
 
 /*
  * Puts the parameters of a custom plan into the query, before it is planned. Returns a copy for

@@ -174,7 +174,7 @@ compare(const BifangWatchedRun *run)
 }
 
 void
-bifang_check_joined_settings(const QueryDesc *query, ScanDirection direction)
+bifang_begin_fetch(const QueryDesc *query, ScanDirection direction)
 {
 	BifangWatchedRun *run = bifang_run_begin_fetch(query->estate);
 
