@@ -247,7 +247,7 @@ sub none_differ
 #   settings   statements that begin the session; the caches are off unless these turn them on
 #   twin       further statements, after which the same queries read heap tables or use no vectors
 #   sorted     matches the queries whose order has no ties; by default, those that end with a LIMIT
-#   zoned      matches the queries whose join reads TimeZone; a cursor runs them row by row, so only their rows are compared
+#   zoned      matches the queries whose join or sorted grouping reads a setting; a cursor runs them row by row, so only their rows are compared
 #   warm_ups   how often each statement runs before it counts
 #   database   postgres by default
 sub ask_in_all_ways

@@ -32,7 +32,8 @@ for my $n (1, 3)
 	is(rows("ONLY $t"), '(1)(2)(3)(4)', '... but not one of the rows before it');
 	is(sql($ingest), q{}, 'it is ingested');
 	like(sql($_), $unfinished, "and then fails $_") for "TABLE $t", "TABLE ONLY $t", "SELECT count(*) FROM ONLY $t", "SELECT * FROM ONLY $t WHERE id = 4",
-		"COPY (TABLE ONLY $t) TO STDOUT", "SELECT FROM bifang.consume(NULL::$t, 'all')";
+		"COPY (TABLE ONLY $t) TO STDOUT", "SELECT FROM bifang.consume(NULL::$t, 'all')", "SELECT bifang.read_point('$t')",
+		qq{SELECT status FROM bifang.rest_request('lake', 'loadTable', '{"namespace": ["public"], "table": "$t"}')};
 	is(sql("SELECT FROM bifang.flush('$t'); DELETE FROM ONLY $t WHERE id < 0"), q{}, 'maintenance goes on');
 	like((run_command([ 'pg_dump', '-d', $node->connstr('postgres') ]))[0], qr/dump complete/, 'and so does a dump');
 	becomes($t, [ $seen->('r', 4, 'true'), $last->(5) ], '(2)(3)(4)(5)', 'the last row ends that');

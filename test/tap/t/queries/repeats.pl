@@ -95,6 +95,6 @@ for ([ 'Vector Aggregate', 400 ], [ 'Vector Join', 150 ], [ 'Vector Sort', 100 ]
 }
 # Beside a volatile function, a stable one is no constant.
 ask_in_all_ways($node, queries => [ split /;\n?/x, sql(q{SELECT query || ';' FROM results WHERE query !~ 'checked' ORDER BY number}) ], sample => 40,
-	settings => "SET search_path = l, public; $settings[0]", twin => 'SET search_path = h, public;');
+	settings => "SET search_path = l, public; $settings[0]", twin => 'SET search_path = h, public;', zoned => qr/to_char/);
 $node->stop;
 done_testing();
