@@ -243,6 +243,11 @@ check_encoding(const BfTableOptions *o, const char *word, BfValueEncoding e, con
 static BfStatus
 check_decoding(const BfTableOptions *o, BfRefusal *r)
 {
+	const char *of_events = o->snapshots != BF_SNAPSHOTS_ERROR ? "snapshots"
+							: o->may_be_absent				   ? "may_be_absent"
+							: o->dropped_columns != NULL	   ? "dropped_columns"
+															   : NULL;
+
 	if (o->value == BF_VALUES_BYTES && o->key == BF_VALUES_BYTES &&
 		(o->bad_records != BF_BAD_ERROR || o->bad_members != BF_BAD_MEMBER_RECORD))
 		return bf_refuse(
@@ -252,10 +257,9 @@ check_decoding(const BfTableOptions *o, BfRefusal *r)
 		return bf_refuse(r, BF_REFUSED_MISSING, NULL, NULL,
 						 "option \"envelope\" needs option \"feeds_parent\", and values in "
 						 "JSON, Avro or protobuf");
-	if ((o->snapshots != BF_SNAPSHOTS_ERROR || o->may_be_absent) && o->envelope == BF_ENVELOPE_NONE)
+	if (of_events != NULL && o->envelope == BF_ENVELOPE_NONE)
 		return bf_refuse(r, BF_REFUSED_MISSING, NULL, NULL,
-						 "option \"%s\" needs option \"envelope\"",
-						 o->may_be_absent ? "may_be_absent" : "snapshots");
+						 "option \"%s\" needs option \"envelope\"", of_events);
 	if (o->ignored_members != NULL && !bf_values_have_members(o->value))
 		return bf_refuse(r, BF_REFUSED_MISSING, NULL, NULL,
 						 "option \"ignored_members\" needs values in JSON, Avro or protobuf");

@@ -145,6 +145,10 @@
 	  NO_DEFAULT, ANYONE, CLUSTERS, \
 	  "Members that a feed leaves out, with commas between them. Any other member of a change " \
 	  "event needs a column.") \
+	X(dropped_columns, "dropped_columns", TEXT, ON_TABLE, \
+	  NO_DEFAULT, ANYONE, CLUSTERS, \
+	  "The names of columns that only older change events have, each with the time until which " \
+	  "it counts. Semicolons stand between the columns. DROP COLUMN sets it on a feed.") \
 	X(may_be_absent, "may_be_absent", BOOL, ON_TABLE, \
 	  VALUE("false"), ANYONE, CLUSTERS, \
 	  "Any member may be absent from a change event, as with a producer that leaves out NULLs. " \

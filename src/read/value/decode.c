@@ -161,6 +161,13 @@ judge_nulls(const BfValueDecoder *d, int32_t row, BfError *err)
 	return judge_row(d, row, false, err);
 }
 
+static void
+put_no_values(const BfValueDecoder *d, int32_t row)
+{
+	for (int32_t i = 0; i < d->n_columns; i++)
+		bf_fill_begin(d->columns[i].vector, row, false);
+}
+
 static BfStatus
 bad_row(BfValueDecoder *d, int32_t row, const BfError *why, BfError *err)
 {
@@ -183,8 +190,7 @@ bad_row(BfValueDecoder *d, int32_t row, const BfError *why, BfError *err)
 				: "Set option \"bad_records\" to 'skip' or 'null' to read past bad records.";
 		return bf_error_object(err, d->log->name(d->log));
 	}
-	for (int32_t i = 0; i < d->n_columns; i++)
-		bf_fill_begin(d->columns[i].vector, row, false);
+	put_no_values(d, row);
 	if (d->spec->changes != NULL)
 		bf_fill_begin(change_vector(d), row, false);
 	BF_TRY(note_reason(d, row, why, err));
@@ -214,7 +220,9 @@ put_absent(BfValueDecoder *d, const BfiMemberColumn *c, int32_t row, BfError *er
 	if (c->member->absence_hint != NULL)
 	{
 		bf_error(err, BF_ERR_CORRUPT, "the record has no member for this column");
-		return bfi_hinted(err, c->member->absence_hint);
+		return d->spec->has_whole_rows && !c->member->in_primary_key
+				   ? bfi_misfit(s, c->member->absence_hint, err)
+				   : bfi_hinted(err, c->member->absence_hint);
 	}
 	s->fallback.types->len = 0;
 	if (text != NULL)
@@ -232,8 +240,7 @@ put_member(BfValueDecoder *d, const BfiMemberColumn *c, BfiPlace found, int32_t 
 
 	if (s->top == NULL)
 		return bfi_column_put(c, row, err);
-	if ((d->survey.has_former_names || d->spec->ignored_members != NULL) &&
-		bfi_survey_is_taken(&d->survey, (int32_t) (c->vector - d->vectors)))
+	if (bfi_survey_is_taken(&d->survey, (int32_t) (c->vector - d->vectors)))
 		return put_absent(d, c, row, err);
 	s->search.row_first = c->member->in_row;
 	if (found.node == NULL)
@@ -274,8 +281,6 @@ put_changed_row(BfValueDecoder *d, int32_t row, uint8_t *states, BfError *err)
 {
 	bool is_partial = false;
 
-	if (d->spec->has_whole_rows)
-		bfi_survey_states(&d->survey, d->value, states);
 	for (const BfiMemberColumn *c = d->columns; c < d->columns + d->n_columns; c++)
 	{
 		BfiPlace found = {0};
@@ -359,7 +364,15 @@ put_event(BfValueDecoder *d, int32_t row, BfEvent *change, uint8_t *states, BfEr
 	BF_TRY(bfi_event_read(&d->events, bytes_of(d, &d->spec->key), bytes_of(d, &d->spec->value),
 						  change, err));
 	if (d->spec->envelope != BF_ENVELOPE_NONE && d->events.has_row)
+	{
 		BF_TRY(bfi_survey_row(&d->survey, d->value, err));
+		bfi_survey_states(&d->survey, d->value, states);
+	}
+	if (d->spec->only_surveys)
+	{
+		put_no_values(d, row);
+		return BF_OK;
+	}
 	if (!has_moved)
 		BF_TRY(put_old_key(d, row, change, err));
 	if (d->gave_old_key)
@@ -369,8 +382,7 @@ put_event(BfValueDecoder *d, int32_t row, BfEvent *change, uint8_t *states, BfEr
 	else if (change->kind == BF_EVENT_DELETE)
 		BF_TRY(put_delete(d, row, change, err));
 	if (change->kind != BF_EVENT_ROW && change->kind != BF_EVENT_DELETE)
-		for (int32_t i = 0; i < d->n_columns; i++)
-			bf_fill_begin(d->columns[i].vector, row, false);
+		put_no_values(d, row);
 	else if (change->key != BF_EVENT_KEY_USED && !has_moved)
 		BF_TRY(bfi_event_compare_key(&d->events, row, &change->key, err));
 	return BF_OK;
@@ -380,9 +392,10 @@ static BfStatus
 put_change(BfValueDecoder *d, int32_t row, BfError *err)
 {
 	const BfView key = bytes_of(d, &d->spec->key);
-	size_t size = sizeof(BfEvent) + (size_t) d->survey.n_states;
-	BfEvent change = {
-		.entry = d->in->entry[d->record], .order = {-1, -1, -1}, .source_ms = d->survey.time_ms};
+	size_t size = sizeof(BfEvent) + (size_t) d->survey.names.n_columns;
+	BfEvent change = {.entry = d->in->entry[d->record],
+					  .order = {-1, -1, -1},
+					  .source_ms = d->survey.place.source_ms};
 	uint8_t *bytes;
 
 	if (d->in->timestamp != NULL)
@@ -453,9 +466,9 @@ advance(BfValueDecoder *d, bool *has_row, BfError *err)
 static BfStatus
 survey_row(BfValueDecoder *d, BfError *err)
 {
-	if (d->spec->has_whole_rows || d->survey.has_former_names || d->spec->ignored_members != NULL)
-		bfi_survey_time(&d->survey, d->value,
-						d->in->timestamp != NULL ? d->in->timestamp[d->record] : -1);
+	if (d->spec->envelope != BF_ENVELOPE_NONE || d->survey.has_former_names)
+		bfi_survey_place(&d->survey, d->value, d->in->entry[d->record],
+						 d->in->timestamp != NULL ? d->in->timestamp[d->record] : -1);
 	if (d->survey.has_former_names)
 	{
 		bfi_survey_names(&d->survey, d->value);

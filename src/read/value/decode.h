@@ -83,8 +83,9 @@ typedef struct BfValueMember
 	bool may_hide;
 	char *const *former_names; /* of a renamed column, the newest first and then NULL; or NULL */
 	const char *if_absent;	   /* JSON that stands for a member which a record lacks; NULL = null */
-	uint32_t column_id; /* for source_columns.h; 0: change events may lack the member at any time */
-	const char *absence_hint; /* static; if it is set, a record that lacks the member is bad */
+	uint32_t column_id;		   /* for source_columns.h; 0: the column is not watched */
+	bool may_be_absent;		   /* from a change event, although earlier ones have the member */
+	const char *absence_hint;  /* static; if it is set, a record that lacks the member is bad */
 } BfValueMember;
 
 /* Records as changes (event.h). All members are decoded then, and a bad record is never a row. */
@@ -117,6 +118,11 @@ typedef struct BfValueSpec
 	bool has_whole_rows;   /* a change event has all columns of its source, also the NULL ones */
 	bool has_fixed_scales; /* a feed believes BfValueMember.scale */
 	char *const *ignored_members; /* that no column is meant to read, and then NULL; or NULL */
+	/* The former names of each column that the lake table has dropped, as in BfValueMember. */
+	char *const *const *dropped_columns;
+	int32_t n_dropped_columns;
+	const struct BfWatchedColumn *const *known; /* as BfColumnWatch.columns; may be NULL */
+	bool only_surveys; /* a change has its BfEventMember bytes, but no values */
 } BfValueSpec;
 
 /* Valid during the call that is given it. A NULL key or value has no `ptr`. */

@@ -42,8 +42,8 @@ number_of(const BfJsonNode *n, int64_t max)
 	return value;
 }
 
-static int64_t
-event_time(const BfJsonNode *event)
+int64_t
+bfi_event_time(const BfJsonNode *event)
 {
 	int64_t ns = number_of(bfi_json_member(event, "ts_ns"), INT64_MAX);
 	int64_t ms = number_of(bfi_json_member(event, "ts_ms"), INT64_MAX / 1000000);
@@ -83,7 +83,7 @@ read_envelope(BfiEvents *e, BfEvent *change, BfError *err)
 	e->has_row = s->changed != NULL;
 	change->order.lsn =
 		number_of(bfi_json_member(bfi_json_member(event, "source"), "lsn"), INT64_MAX);
-	change->order.event_ns = event_time(event);
+	change->order.event_ns = bfi_event_time(event);
 	if (bfi_json_is_string(op, "r"))
 		change->snapshot = snapshot_of(bfi_json_member(event, "source"));
 	if (bfi_json_is_string(op, "c") || bfi_json_is_string(op, "r") || bfi_json_is_string(op, "u"))

@@ -80,13 +80,17 @@ typedef enum BfEventMember
 	BF_MEMBER_PRESENT = 1,
 	BF_MEMBER_ABSENT = 2,
 	BF_MEMBER_UNCHANGED = 4, /* the row has BF_EVENT_PLACEHOLDER instead of the value */
-	BF_MEMBER_TAKEN = 8 /* a column that was renamed to this dropped name has read the member */
+	BF_MEMBER_LOST_NAME = 8	 /* the column has since been dropped, or has passed this name on */
 } BfEventMember;
+
+/* The upper bits of such a byte have the column's stage (member_names.h). */
+#define BF_MEMBER_STAGE_SHIFT 4
+#define BF_MEMBER_STAGE_MAX 15
 
 /*
  * Describes one change event. It is the value of a decoder's change field, where it need not be
  * aligned. A byte with a BfEventMember follows it for each field of the schema, and then for each
- * item of the ignored members. The record's key comes last, if it has no row.
+ * dropped column. The record's key comes last, if it has no row.
  */
 typedef struct BfEvent
 {

@@ -34,17 +34,17 @@ append_last(BfBuffer *text, const BfIngestPast *past, BfError *err)
 }
 
 static BfStatus
-append_place(BfBuffer *text, const char *before, const BfEventPlace *p, BfError *err)
+append_place(BfBuffer *text, const BfEventPlace *p, BfError *err)
 {
-	return bf_buffer_printf(text, err, "%s%lld:%lld:%lld:%lld", before, (long long) p->source_ms,
+	return bf_buffer_printf(text, err, ":%lld:%lld:%lld:%lld", (long long) p->source_ms,
 							(long long) p->event_ns, (long long) p->partition,
 							(long long) p->next_offset);
 }
 
 static bool
-has_same_places(const BfWatchedColumn *a, const BfWatchedColumn *b)
+are_alike(const BfWatchedColumn *a, const BfWatchedColumn *b)
 {
-	return memcmp(&a->first, &b->first, sizeof a->first) == 0 &&
+	return a->stage == b->stage && memcmp(&a->first, &b->first, sizeof a->first) == 0 &&
 		   memcmp(&a->last, &b->last, sizeof a->last) == 0 &&
 		   memcmp(&a->gap, &b->gap, sizeof a->gap) == 0;
 }
@@ -56,11 +56,12 @@ append_columns(BfBuffer *text, const BfIngestPast *past, BfError *err)
 	{
 		const BfWatchedColumn *c = &past->columns[i];
 
-		if (i == 0 || !has_same_places(c, c - 1))
+		if (i == 0 || !are_alike(c, c - 1))
 		{
-			BF_TRY(append_place(text, " " COLUMNS, &c->first, err));
-			BF_TRY(append_place(text, ":", &c->last, err));
-			BF_TRY(append_place(text, ":", &c->gap, err));
+			BF_TRY(bf_buffer_printf(text, err, " " COLUMNS "%d", c->stage));
+			BF_TRY(append_place(text, &c->first, err));
+			BF_TRY(append_place(text, &c->last, err));
+			BF_TRY(append_place(text, &c->gap, err));
 		}
 		BF_TRY(bf_buffer_printf(text, err, ":%u", c->id));
 	}
@@ -192,7 +193,7 @@ read_place(const char **numbers, BfEventPlace *p)
 static BfStatus
 read_columns(BfArena *a, const char *numbers, BfIngestPast *past, BfError *err)
 {
-	BfWatchedColumn c;
+	BfWatchedColumn c = {.stage = (int32_t) next_number(&numbers)};
 
 	read_place(&numbers, &c.first);
 	read_place(&numbers, &c.last);

@@ -10,8 +10,8 @@
  *   truncated@<partition>:<timestamp>:<lsn>:<event time>   the last truncate among partitions
  *   snapshot@<oldest>:<first>:<row>:<end>:<change>         the times of BfIngestSnapshot
  *   accepted@<first>                                       the snapshot that may lack its end
- *   columns@<first>:<last>:<gap>:<id>:<id>...              BfWatchedColumns with the same places,
- *                                                          each of which has four numbers
+ *   columns@<stage>:<first>:<last>:<gap>:<id>:<id>...      BfWatchedColumns that differ only in
+ *                                                          their ids; a place is four numbers
  *   keys@<partition>:<excess>:<hash>:<hash>...             for each partition with doubted keys
  *   last@<letters>                                         each partition's BfEventLast, or -
  *   expired@<time>:<rule>                                  what the table's retention has deleted
@@ -61,13 +61,14 @@ typedef struct BfEventPlace
 	int64_t next_offset;
 } BfEventPlace;
 
-/* The events that have and that lack a column's member (source_columns.h). */
+/* The events that have a column at one of its stages (source_columns.h). */
 typedef struct BfWatchedColumn
 {
 	uint32_t id;
-	BfEventPlace first; /* that has it */
+	int32_t stage;
+	BfEventPlace first; /* for stage 0, of any stage */
 	BfEventPlace last;
-	BfEventPlace gap; /* the first that lacks it after `first`, or else the last that lacks it */
+	BfEventPlace gap; /* for stage 0, the last event that lacks the column */
 } BfWatchedColumn;
 
 /* What the ingested records mean for those that follow. */

@@ -7,6 +7,7 @@
 #include "avro/datum.h"
 #include "base/json_pick.h"
 #include "read/value/decode.h"
+#include "read/value/member_names.h"
 #include "read/value/protobuf.h"
 #include "vec/batch.h"
 
@@ -357,39 +358,38 @@ extern BfStatus bfi_doubt_scale(const BfiMemberColumn *c, BfError *err) BF_MUST_
 /* ---- survey.c ---- */
 
 #define BFI_SURVEY_SHAPES 32
-#define BFI_NO_TIME (INT64_MAX - 1)
 
 typedef struct BfiSurvey
 {
 	const BfValueSpec *spec; /* borrowed */
 	const BfValueSurvey *to; /* borrowed */
-	BfiPath *own;			 /* by field: the path that its column declares */
-	BfiPath *paths;			 /* by field: that one, or the former name that the row has */
-	int32_t *chosen;		 /* by field: the place of that name in `former_names`; -1: its own */
+	BfMemberNames names;	 /* the arrays below have its columns */
+	BfiPath *own;			 /* the path that the column declares */
+	BfiPath *paths;			 /* that one, or the former name that the row has */
 	bool has_former_names;
-	int64_t time_ms; /* of a change event's row, or if members are ignored or have former names */
-	bool reads_all;	 /* a column has the whole row */
+	BfEventPlace place; /* of the row, if it is a change event or there are former names */
+	bool reads_all;		/* a column has the whole row */
 	uint64_t shapes[BFI_SURVEY_SHAPES];
-	uint64_t shape; /* of the last row: a hash of its members' names and their meanings */
-	int32_t n_states;
+	uint64_t shape;	 /* of the last row: a hash of its members' names and their meanings */
 	uint8_t *states; /* BfEventMember, for rows of `states_shape` */
 	uint64_t states_shape;
 } BfiSurvey;
 
-/* In a list of names, a time in milliseconds behind a name tells until when it had that meaning.
- * Returns BFI_NO_TIME for an item that is a name, or NULL. */
-extern int64_t bfi_listed_time(const char *item);
-/* The number of bytes with a BfEventMember behind a BfEvent. */
-extern int32_t bfi_event_n_states(const BfValueSpec *spec);
-
 extern BfStatus bfi_survey_init(BfArena *a, const BfValueSpec *spec, const BfValueSurvey *to,
 								BfiSurvey *s, BfError *err) BF_MUST_CHECK;
-/* Sets `time_ms`: that of a change in its source, or else that of its record. */
-extern void bfi_survey_time(BfiSurvey *s, const BfiSource *value, int64_t record_ms);
+/* Sets `place`. Its time is that of a change in its source, or else that of its record. */
+extern void
+bfi_survey_place(BfiSurvey *s, const BfiSource *value, int64_t entry, int64_t record_ms);
 /* Sets `paths` for the source's row. */
 extern void bfi_survey_names(BfiSurvey *s, const BfiSource *value);
+
 /* Is the row's member of this column's name that of a column which had the name before? */
-extern bool bfi_survey_is_taken(const BfiSurvey *s, int32_t field);
+static inline bool
+bfi_survey_is_taken(const BfiSurvey *s, int32_t column)
+{
+	return s->has_former_names && bf_member_names_is_taken(&s->names, column);
+}
+
 /* Reports the unread members of the source's row, or refuses them in a change event. */
 extern BfStatus bfi_survey_row(BfiSurvey *s, BfiSource *value, BfError *err) BF_MUST_CHECK;
 /* After that call, tells which members a change event's row has. */
@@ -425,6 +425,8 @@ typedef struct BfiEvents
 	bool has_row; /* its value has the row that it changes or deletes */
 } BfiEvents;
 
+/* When the connector made the event, in nanoseconds; -1: it does not tell. */
+extern int64_t bfi_event_time(const BfJsonNode *event);
 /* Begins a record. Sets the kind, and what the event tells of the order. */
 extern BfStatus
 bfi_event_read(BfiEvents *e, BfView key, BfView value, BfEvent *change, BfError *err) BF_MUST_CHECK;

@@ -3,9 +3,8 @@
  */
 #include "read/value/source_columns.h"
 
+#include "base/minmax.h"
 #include "read/value/internal.h"
-
-#define BAD_RECORD "bad record at offset %lld: "
 
 uint32_t
 bf_source_column_id(const char *name, int64_t dropped_ms)
@@ -16,127 +15,166 @@ bf_source_column_id(const char *name, int64_t dropped_ms)
 	return (hash ^ (uint32_t) ((uint64_t) dropped_ms << 1)) | 1;
 }
 
-/* Returns 0 if nothing is watched at that index of an event's states. */
-static uint32_t
-id_at(const BfValueSpec *spec, int32_t state)
+/* MariaDB's time is that of a statement's start, so within a partition the offsets must agree. */
+bool
+bf_event_place_follows(const BfEventPlace *a, const BfEventPlace *b)
 {
-	char *const *item;
+	if (a->next_offset == 0 || b->next_offset == 0)
+		return false;
+	if (a->partition == b->partition)
+		return a->next_offset > b->next_offset && a->source_ms >= b->source_ms;
+	if (a->source_ms != b->source_ms)
+		return a->source_ms > b->source_ms;
+	return a->event_ns != b->event_ns ? a->event_ns > b->event_ns
+									  : a->partition < 0 && a->next_offset > b->next_offset;
+}
 
-	if (state < spec->schema.n_fields)
-		return spec->members[state].column_id;
-	item = &spec->ignored_members[state - spec->schema.n_fields];
-	return bfi_listed_time(item[1]) != BFI_NO_TIME
-			   ? bf_source_column_id(*item, bfi_listed_time(item[1]))
-			   : 0;
+/* ---- before a pass ---- */
+
+static uint32_t
+id_of(const BfMemberNames *m, int32_t column)
+{
+	const BfMemberName *newest;
+
+	if (column < m->spec->schema.n_fields)
+		return m->spec->members[column].column_id;
+	if (m->starts[column] == m->starts[column + 1])
+		return 0;
+	newest = &m->names[m->starts[column + 1] - 1];
+	return bf_source_column_id(newest->text, newest->until_ms);
+}
+
+static BfWatchedColumn
+noted(const BfIngestPast *past, uint32_t id, int32_t stage)
+{
+	for (int32_t i = 0; i < past->n_columns; i++)
+		if (past->columns[i].id == id && past->columns[i].stage == stage)
+			return past->columns[i];
+	return (BfWatchedColumn){id, stage};
 }
 
 BfStatus
-bf_column_watch_begin(BfArena *a, const BfValueSpec *spec, const BfIngestPast *past,
-					  BfColumnWatch *out, BfError *err)
+bf_column_watch_begin(BfArena *a, BfValueSpec *spec, const BfIngestPast *past, BfColumnWatch *out,
+					  BfError *err)
 {
-	const int32_t n_states = spec->has_whole_rows ? bfi_event_n_states(spec) : 0;
+	const BfMemberNames *m = &out->names;
+	const BfWatchedColumn **known;
+	BfWatchedColumn *copies;
 
-	*out = (BfColumnWatch){spec};
-	BF_NEW(a, out->columns, n_states + 1, err);
-	BF_NEW(a, out->taken, n_states + 1, err);
-	BF_NEW(a, out->states, n_states + 1, err);
-	for (int32_t state = 0; state < n_states; state++)
+	*out = (BfColumnWatch){0};
+	BF_TRY(bf_member_names_init(a, spec, &out->names, err));
+	BF_NEW(a, out->columns, m->n_columns, err);
+	BF_NEW(a, known, m->n_columns, err);
+	BF_NEW(a, out->notes, m->n_columns + m->n, err);
+	BF_NEW(a, copies, m->n_columns + m->n, err);
+	for (int32_t f = 0; f < m->n_columns; f++)
 	{
-		BfWatchedColumn *c = &out->columns[out->n];
+		const uint32_t id = id_of(m, f);
 
-		c->id = id_at(spec, state);
-		if (c->id == 0)
+		if (id == 0)
 			continue;
-		for (int32_t i = 0; i < past->n_columns; i++)
-			if (past->columns[i].id == c->id)
-				*c = past->columns[i];
-		out->states[out->n++] = state;
+		out->columns[f] = &out->notes[out->n_notes];
+		known[f] = &copies[out->n_notes];
+		for (int32_t stage = 0; stage <= bf_member_names_last_stage(m, f); stage++, out->n_notes++)
+			out->notes[out->n_notes] = copies[out->n_notes] = noted(past, id, stage);
+	}
+	spec->known = known;
+	return BF_OK;
+}
+
+/* Returns the first event of any stage after that one; all zero if there is none. */
+static BfEventPlace
+end_of_stage(const BfColumnWatch *w, int32_t column, int32_t stage)
+{
+	BfEventPlace end = {0};
+
+	while (w->columns[column] != NULL && ++stage <= bf_member_names_last_stage(&w->names, column))
+		if (end.next_offset == 0 || bf_event_place_follows(&end, &w->columns[column][stage].first))
+			end = w->columns[column][stage].first;
+	return end;
+}
+
+/* A feed that has caught up beyond a name's time has no event from before it left. */
+bool
+bf_column_watch_may_learn(const BfColumnWatch *w, bool was_caught_up)
+{
+	int64_t newest_ms = 0;
+
+	for (int32_t i = 0; was_caught_up && i < w->n_notes; i++)
+		newest_ms = BF_MAX(newest_ms, w->notes[i].last.source_ms);
+	for (const BfMemberName *name = w->names.names; name < w->names.names + w->names.n; name++)
+		if (w->columns[name->column] != NULL && name->until_ms < BF_NO_TIME &&
+			newest_ms - BF_EVENT_DISORDER_MS <= name->until_ms &&
+			(name->next != NULL || end_of_stage(w, name->column, name->stage).next_offset == 0))
+			return true;
+	return false;
+}
+
+BfStatus
+bf_column_watch_check(BfColumnWatch *w, BfError *err)
+{
+	for (const BfMemberName *name = w->names.names; name < w->names.names + w->names.n; name++)
+	{
+		const BfEventPlace end = end_of_stage(w, name->column, name->stage);
+		const BfEventPlace *last =
+			end.next_offset > 0 ? &w->columns[name->column][name->stage].last : &end;
+
+		if (name->next == NULL || name->next->column == name->column ||
+			!bf_event_place_follows(last, &end))
+			continue;
+		w->bad_partition = (int32_t) last->partition;
+		bf_error(err, BF_ERR_VALUE,
+				 "the member %s at offset %lld was stored in a column that no longer had this name",
+				 name->text, (long long) last->next_offset - 1);
+		return bfi_hinted(err, "The event has overtaken one of another partition. Rewind the feed "
+							   "to before the source's change with bifang.seek_feed().");
 	}
 	return BF_OK;
 }
 
-/* Are both events known, and is `a` the later one? */
-static bool
-follows(const BfEventPlace *a, const BfEventPlace *b)
-{
-	if (a->next_offset == 0 || b->next_offset == 0)
-		return false;
-	if (a->source_ms != b->source_ms)
-		return a->source_ms > b->source_ms;
-	return a->partition == b->partition ? a->next_offset > b->next_offset
-										: a->event_ns > b->event_ns;
-}
+/* ---- an event ---- */
 
 static void
-note_presence(BfWatchedColumn *c, const BfEventPlace *at)
+note_beginning(BfColumnWatch *w, BfWatchedColumn *c, const BfEventPlace *at)
 {
-	if (!follows(at, &c->first))
-		c->first = *at;
-	if (!follows(&c->last, at))
+	if (c->first.next_offset > 0 && !bf_event_place_follows(&c->first, at))
+		return;
+	c->first = *at;
+	w->has_learned = true;
+}
+
+/* An event that was sent again does not prolong its stage. */
+static void
+note_presence(BfColumnWatch *w, int32_t column, int32_t stage, const BfEventPlace *at,
+			  bool is_lost_name)
+{
+	BfWatchedColumn *c = &w->columns[column][stage];
+	const BfEventPlace end = end_of_stage(w, column, stage);
+
+	note_beginning(w, w->columns[column], at);
+	if (bf_event_place_follows(&c->last, at) || bf_event_place_follows(at, &end))
+		return;
+	w->has_guessed |= is_lost_name;
+	if (!w->names.spec->only_surveys)
 		c->last = *at;
 }
 
-static void
-note_absence(BfWatchedColumn *c, const BfEventPlace *at)
-{
-	if (follows(&c->gap, &c->first) ? follows(at, &c->first) && follows(&c->gap, at)
-									: !follows(&c->gap, at))
-		c->gap = *at;
-}
-
-static long long
-offset_of(const BfEventPlace *at)
-{
-	return at->next_offset - 1;
-}
-
 static BfStatus
-refuse(BfColumnWatch *w, const BfEventPlace *at, const char *hint, BfError *err)
+refuse_drop(BfColumnWatch *w, int32_t column, BfError *err)
 {
-	w->bad_partition = (int32_t) at->partition;
-	return bfi_hinted(err, hint);
-}
+	const BfEventPlace *gap = &w->columns[column]->gap;
+	const BfValueSpec *spec = w->names.spec;
 
-static BfStatus
-check_column(BfColumnWatch *w, const BfWatchedColumn *c, const char *name, BfError *err)
-{
-	if (!follows(&c->gap, &c->first))
-		return BF_OK;
+	w->bad_partition = (int32_t) gap->partition;
 	bf_error(err, BF_ERR_VALUE,
-			 BAD_RECORD "the change event lacks the member %s, which earlier events have",
-			 offset_of(&c->gap), name);
-	return refuse(w, &c->gap,
-				  "Drop or rename the column of the lake table as in its source. To keep it, set "
-				  "the feed's column option \"may_be_absent\".",
-				  err);
-}
-
-static BfStatus
-check_dropped(BfColumnWatch *w, int32_t i, const char *name, BfError *err)
-{
-	const BfWatchedColumn *c = &w->columns[i];
-
-	if (follows(&c->gap, &c->first) && follows(&c->last, &c->gap))
-	{
-		bf_error(err, BF_ERR_VALUE,
-				 BAD_RECORD "the change event has the member %s again, which its source had "
-							"dropped at the time %lld",
-				 offset_of(&c->last), name, (long long) c->gap.source_ms);
-		return refuse(w, &c->last,
-					  "Put that time behind the name in option \"ignored_members\", and add the "
-					  "new column to the lake table.",
-					  err);
-	}
-	if (!follows(&c->last, &w->taken[i]))
-		return BF_OK;
-	bf_error(err, BF_ERR_VALUE,
-			 BAD_RECORD "the member %s is that of a dropped column, which the source still had at "
-						"the time %lld",
-			 offset_of(&w->taken[i]), name, (long long) c->last.source_ms);
-	return refuse(w, &w->taken[i],
-				  "Append the name once more to option \"ignored_members\", with that time "
-				  "behind it.",
-				  err);
+			 "bad record at offset %lld: the change event lacks the member %s, which earlier "
+			 "events have",
+			 (long long) gap->next_offset - 1,
+			 spec->members[column].is_named ? spec->schema.fields[column].name
+											: spec->members[column].path);
+	return bfi_hinted(err, "Drop or rename the column of the lake table as in its source. If the "
+						   "source still has the column, or to keep it, set the feed's column "
+						   "option \"may_be_absent\".");
 }
 
 BfStatus
@@ -145,22 +183,25 @@ bf_column_watch_note(BfColumnWatch *w, int32_t partition, const BfEvent *change,
 {
 	const BfEventPlace at = {change->source_ms, change->order.event_ns, partition,
 							 change->entry + 1};
-	const BfSchema *schema = &w->spec->schema;
+	const BfValueSpec *spec = w->names.spec;
 
-	for (int32_t i = 0; i < w->n; i++)
+	for (int32_t f = 0; f < w->names.n_columns; f++)
 	{
-		BfWatchedColumn *c = &w->columns[i];
-		const int32_t state = w->states[i];
+		BfWatchedColumn *c = w->columns[f];
+		const int32_t stage = states[f] >> BF_MEMBER_STAGE_SHIFT;
 
-		if ((states[state] & BF_MEMBER_PRESENT) != 0)
-			note_presence(c, &at);
-		if ((states[state] & BF_MEMBER_ABSENT) != 0)
-			note_absence(c, &at);
-		if ((states[state] & BF_MEMBER_TAKEN) != 0 && !follows(&at, &w->taken[i]))
-			w->taken[i] = at;
-		BF_TRY(state < schema->n_fields
-				   ? check_column(w, c, schema->fields[state].name, err)
-				   : check_dropped(w, i, w->spec->ignored_members[state - schema->n_fields], err));
+		if (c == NULL)
+			continue;
+		if (stage > 0)
+			note_beginning(w, &c[stage], &at);
+		if ((states[f] & BF_MEMBER_PRESENT) != 0)
+			note_presence(w, f, stage, &at, (states[f] & BF_MEMBER_LOST_NAME) != 0);
+		if (f >= spec->schema.n_fields || spec->members[f].may_be_absent || spec->only_surveys)
+			continue;
+		if ((states[f] & BF_MEMBER_ABSENT) != 0 && !bf_event_place_follows(&c->gap, &at))
+			c->gap = at;
+		if (bf_event_place_follows(&c->gap, &c->first))
+			return refuse_drop(w, f, err);
 	}
 	return BF_OK;
 }

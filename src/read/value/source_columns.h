@@ -1,42 +1,47 @@
 /*
- * read/value/source_columns.h: finds the columns that the source of change events has dropped.
+ * read/value/source_columns.h: notes which change events have which columns of their source.
  *
  * Debezium sends no event for DROP COLUMN. Its rows have all columns, also the NULL ones, so a row
- * that lacks a member of an earlier row shows the drop. Rows from before an ADD lack it too, and
- * may be read later, from another partition or because the connector has sent them again. So the
- * order is that of the source's own times.
+ * that lacks a member of an earlier row shows the drop, and stops the feed. Rows from before an ADD
+ * lack it too, and may be read later, from another partition or because the connector has sent them
+ * again. So the order is that of the source's own times.
  *
- *   has ... lacks           the feed stops until the lake table drops the column too
- *   has ... lacks ... has   the source has added the name again. If that was before the lake
- *                           table's DROP, the feed would ignore the new values, so it stops
- *   taken ... has           a column with the dropped one's name has read an event from before
- *                           its own ADD, so it would get the dropped column's values
+ * The notes also tell from which event on a column has a later name, or is gone (member_names.h).
+ * A decoder needs them before it begins, because a later partition can have the earlier event. So
+ * passes that only learn precede the real one, for as long as old events can be in the topic.
  */
 #ifndef BF_READ_VALUE_SOURCE_COLUMNS_H
 #define BF_READ_VALUE_SOURCE_COLUMNS_H
 
-#include "read/value/decode.h"
-#include "read/value/ingest_offsets.h"
+#include "read/value/member_names.h"
 
 /* The id of a lake table's column in BfIngestPast. `dropped_ms` is the time of its DROP, or else 0.
  * An id is never 0, and is the same in every release. */
 extern uint32_t bf_source_column_id(const char *name, int64_t dropped_ms);
+/* Are both events known, and is `a` the later one? The partition of `a` may be unknown, as -1. */
+extern bool bf_event_place_follows(const BfEventPlace *a, const BfEventPlace *b);
 
-/* The columns that one pass over a topic watches. */
+/* The notes of one pass over a topic. */
 typedef struct BfColumnWatch
 {
-	const BfValueSpec *spec; /* borrowed */
-	int32_t n;
-	BfWatchedColumn *columns;
-	int32_t *states;	   /* by column: the index of its BfEventMember */
-	BfEventPlace *taken;   /* by column: the first event of this pass with BF_MEMBER_TAKEN */
+	BfMemberNames names;
+	BfWatchedColumn **columns; /* by column and stage; NULL: the column is not watched */
+	BfWatchedColumn *notes;	   /* has them all */
+	int32_t n_notes;
+	bool has_learned; /* a stage has begun earlier than was known */
+	bool has_guessed; /* a column has got a name that it lost at some time, after its last known
+						 event */
 	int32_t bad_partition; /* of the record that an error names */
 } BfColumnWatch;
 
-/* Takes from `past` what earlier events have shown of the spec's columns. */
-extern BfStatus bf_column_watch_begin(BfArena *a, const BfValueSpec *spec, const BfIngestPast *past,
+/* Takes from `past` what earlier events have shown, and gives it to the spec. */
+extern BfStatus bf_column_watch_begin(BfArena *a, BfValueSpec *spec, const BfIngestPast *past,
 									  BfColumnWatch *out, BfError *err) BF_MUST_CHECK;
-/* `states` are the bytes behind the change. Fails with BF_ERR_VALUE if the feed must stop. */
+/* Can a pass that only learns change what the decoder reads? */
+extern bool bf_column_watch_may_learn(const BfColumnWatch *w, bool was_caught_up);
+/* Fails with BF_ERR_VALUE if an ingested event had a name that its column had lost by then. */
+extern BfStatus bf_column_watch_check(BfColumnWatch *w, BfError *err) BF_MUST_CHECK;
+/* `states` are the bytes behind the change. Fails with BF_ERR_VALUE at a dropped column. */
 extern BfStatus bf_column_watch_note(BfColumnWatch *w, int32_t partition, const BfEvent *change,
 									 const uint8_t *states, BfError *err) BF_MUST_CHECK;
 

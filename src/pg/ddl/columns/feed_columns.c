@@ -55,9 +55,10 @@ set_former_names(Oid feed, AttrNumber attnum, const char *old, const char *names
 	CommandCounterIncrement();
 }
 
-/* Returns the list with the time behind that name, unless it has one there. */
+/* Returns the list with the time behind that name, or behind each if it is NULL, unless the name
+ * has one. */
 static char *
-list_with_time(const char *list, const char *name)
+list_with_time(const char *list, const char *name, int64 time_ms)
 {
 	const List *items = bifang_spelled_names(list);
 	char *rest = NULL;
@@ -66,8 +67,9 @@ list_with_time(const char *list, const char *name)
 	{
 		const char *item = list_nth(items, i);
 
-		if (strcmp(item, name) == 0 && (rest == NULL || !is_time(list_nth(items, i + 1))))
-			rest = list_with(psprintf(INT64_FORMAT, now_ms()), rest);
+		if ((name != NULL ? strcmp(item, name) == 0 : !is_time(item)) &&
+			(rest == NULL || !is_time(list_nth(items, i + 1))))
+			rest = list_with(psprintf(INT64_FORMAT, time_ms), rest);
 		rest = list_with(item, rest);
 	}
 	return rest;
@@ -88,7 +90,8 @@ take_name(Oid feed, AttrNumber taker, const char *name)
 			continue;
 		bifang_column_options_get(feed, attnum, &o);
 		if (o.former_names != NULL)
-			set_former_names(feed, attnum, o.former_names, list_with_time(o.former_names, name));
+			set_former_names(feed, attnum, o.former_names,
+							 list_with_time(o.former_names, name, now_ms()));
 	}
 	relation_close(rel, NoLock);
 }
@@ -220,14 +223,20 @@ follow_new_column(const AlterTableStmt *command, Relation table, AttrNumber attn
 	}
 }
 
-/* In later events, the name is that of a new column. */
+/* In later events, the names are those of new columns. */
 static void
-ignore_member(Oid feed, const char *name, int64 dropped_ms)
+list_as_dropped(Oid feed, const char *column, int64 dropped_ms)
 {
-	const char *others = bifang_table_option(feed, "ignored_members");
+	const char *others = bifang_table_option(feed, "dropped_columns");
+	const AttrNumber attnum = get_attnum(feed, column);
+	BifangColumnOptions o = {0};
+	const char *names;
 
-	bifang_set_table_option(feed, "ignored_members",
-							list_with(name, list_with(psprintf(INT64_FORMAT, dropped_ms), others)));
+	if (attnum > 0)
+		bifang_column_options_get(feed, attnum, &o);
+	names = list_with_time(list_with(column, o.former_names), NULL, dropped_ms);
+	bifang_set_table_option(feed, "dropped_columns",
+							others != NULL ? psprintf("%s; %s", names, others) : names);
 }
 
 void
@@ -238,7 +247,7 @@ bifang_feed_columns_drop(Oid relid, const char *column)
 	bifang_foreach (const BifangOptions, feed, bifang_feeds_of(relid, true))
 		if (feed->envelope != BF_ENVELOPE_NONE)
 		{
-			ignore_member(feed->relid, column, dropped_ms);
+			list_as_dropped(feed->relid, column, dropped_ms);
 			rename_in_mark(feed, column, column, dropped_ms);
 		}
 	CommandCounterIncrement();

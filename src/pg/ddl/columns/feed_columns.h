@@ -5,7 +5,8 @@
  *   RENAME   the feed's column gets the option former_names
  *   ADD      a feed of change events gets the stored rows' value as the option if_absent
  *            after either, a former name that is in use again gets the time behind it
- *   DROP     a feed of change events gets the name and the time in its option ignored_members
+ *   DROP     a feed of change events gets the column's names and the time in its option
+ * dropped_columns
  *
  * After RENAME and DROP, the feeds' marks know the column by another id (source_columns.h).
  */

@@ -218,15 +218,21 @@ bifang_events_check_first_row(const BifangEvents *e)
 }
 
 static void
+refuse_columns(const Pass *p, BfError *err)
+{
+	(void) bf_error_object(
+		err, psprintf("%s-%d", bifang_to_utf8(p->e->feed->topic), p->columns.bad_partition));
+	bifang_report(err);
+}
+
+static void
 watch_columns(Pass *p, const Change *c)
 {
 	BfError err;
 
-	if (bf_column_watch_note(&p->columns, c->partition, &c->event, c->states, &err) == BF_OK)
-		return;
-	(void) bf_error_object(
-		&err, psprintf("%s-%d", bifang_to_utf8(p->e->feed->topic), p->columns.bad_partition));
-	bifang_report(&err);
+	if (c->event.kind == BF_EVENT_ROW &&
+		bf_column_watch_note(&p->columns, c->partition, &c->event, c->states, &err) != BF_OK)
+		refuse_columns(p, &err);
 }
 
 /* ---- changes ---- */
@@ -386,7 +392,7 @@ take_change(Pass *p)
 	e->n_changes += !e->rereading && counts && kind != BF_EVENT_OLD_KEY;
 	if (counts && e->feed->envelope != BF_ENVELOPE_NONE)
 		bf_snapshot_note(&p->snapshots, c.partition, has_one_partition(p), &c.event);
-	if (kind == BF_EVENT_ROW && !e->rereading)
+	if (!e->rereading)
 		watch_columns(p, &c);
 	counts = counts && !is_truncated(p, &c);
 	if (counts && kind == BF_EVENT_TRUNCATE && !p->reaches_back)
@@ -424,29 +430,86 @@ visit_changes(Pass *p, bool (*visit)(Pass *p))
 	}
 }
 
+static BifangScan *
+open_watched_scan(Pass *p, const BifangOptions *feed)
+{
+	p->scan = open_scan(p->e, feed);
+	BIFANG_CALL(bf_column_watch_begin,
+				bifang_arena(bifang_scan_context(p->scan), "columns", BIFANG_ARENA_MAX_METADATA),
+				bifang_records_spec(p->scan), &p->e->past, &p->columns);
+	return p->scan;
+}
+
+static void
+keep_columns(Pass *p)
+{
+	p->e->past.n_columns = p->columns.n_notes;
+	p->e->past.columns = p->columns.notes;
+	p->e->past = bifang_feed_past_copy(&p->e->past);
+	p->e->has_guessed |= p->columns.has_guessed;
+}
+
+static bool
+learn_from_change(Pass *p)
+{
+	const Change c = current_change(p->scan);
+
+	watch_columns(p, &c);
+	return false;
+}
+
+/* Replaces the pass's scan with one that knows what its records tell of the source's columns. A
+ * round that has found one stage of a column can let the next round find another. */
+static void
+learn_columns(Pass *p)
+{
+	const int32 rounds_max = p->columns.names.n + 2;
+	bool goes_on = true;
+
+	p->e->rereading = true;
+	for (int32 round = 0; goes_on && round < rounds_max; round++)
+	{
+		bifang_records_spec(p->scan)->only_surveys = true;
+		(void) visit_changes(p, learn_from_change);
+		bifang_scan_stop(p->scan);
+		keep_columns(p);
+		goes_on = p->columns.has_learned;
+		bifang_scan_free(p->scan);
+		(void) open_watched_scan(p, p->e->feed);
+	}
+	p->e->rereading = false;
+}
+
+static BifangScan *
+begin_pass(Pass *p)
+{
+	BfError err;
+
+	(void) open_watched_scan(p, p->e->feed);
+	if (!p->e->rereading && bf_column_watch_may_learn(&p->columns, p->e->was_caught_up))
+		learn_columns(p);
+	if (bf_column_watch_check(&p->columns, &err) != BF_OK)
+		refuse_columns(p, &err);
+	return p->scan;
+}
+
 static void
 read_pass(Pass *p)
 {
 	BifangEvents *e = p->e;
-	BifangScan *scan = p->scan = open_scan(e, e->feed);
+	BifangScan *scan = begin_pass(p);
 	BifangWorklist *w = bifang_scan_worklist(scan);
 
 	if (p->reaches_back)
 		w->kind->feed->reach_back(
 			w, bifang_scan_options(scan),
 			Max(e->past.truncate.order.timestamp_ms - BF_EVENT_DISORDER_MS, 0));
-	if (!e->rereading)
-		BIFANG_CALL(bf_column_watch_begin,
-					bifang_arena(bifang_scan_context(scan), "columns", BIFANG_ARENA_MAX_METADATA),
-					bifang_records_spec(scan), &e->past, &p->columns);
 	(void) visit_changes(p, take_change);
 	bifang_scan_stop(scan);
 	if (!e->rereading)
 	{
 		end_snapshots(p);
-		e->past.n_columns = p->columns.n;
-		e->past.columns = p->columns.columns;
-		e->past = bifang_feed_past_copy(&e->past);
+		keep_columns(p);
 		w->at_end(w);
 	}
 	bifang_scan_free(scan);
@@ -529,8 +592,7 @@ bifang_events_rest_has_moved_key(BifangEvents *e)
 
 	lenient.bad_records = BF_BAD_SKIP;
 	e->rereading = true;
-	p.scan = open_scan(e, &lenient);
-	w = bifang_scan_worklist(p.scan);
+	w = bifang_scan_worklist(open_watched_scan(&p, &lenient));
 	w->kind->feed->read_rest(w, bifang_scan_options(p.scan));
 	found = visit_changes(&p, has_moved_key);
 	bifang_scan_stop(p.scan);

@@ -44,6 +44,7 @@ typedef struct BifangEvents
 	const AttrNumber *attnums;
 	/* State from earlier records; stored with the ingest offsets, and kept up to date. */
 	BifangFeedPast past;
+	bool was_caught_up; /* the last ingest took all records that there were */
 	/* Gets the bad tombstones that are skipped; may be NULL. */
 	void (*keep_bad)(void *arg, int32 partition, const BfBadRecord *record);
 	void *arg;
@@ -52,6 +53,7 @@ typedef struct BifangEvents
 	int64 n_changes;
 	int64 n_rows;		  /* number of changes other than deletes and truncates */
 	List *lone_halves;	  /* BifangLoneHalf * (key_changes.h) */
+	bool has_guessed;	  /* records of other partitions may give a member to another column */
 	bool lacks_first_row; /* of a snapshot that is to replace the table's rows */
 	/* The records are also read in another pass, so this pass does not count them. */
 	bool rereading;

@@ -98,6 +98,7 @@ read_feeds(BifangOverlay *o, Relation table, Snapshot snap, Oid userid)
 
 		(void) bifang_feed_mark(e.feed, snap, &mark);
 		e.past = mark.past;
+		e.was_caught_up = mark.all;
 		bifang_events_read(&e);
 		bifang_events_check_first_row(&e);
 		bifang_feed_check_snapshot(e.feed, &e.past);

@@ -152,6 +152,7 @@ apply_changes(BifangFeedRun *r, Relation rel, Snapshot snap)
 					  .desc = RelationGetDescr(rel),
 					  .attnums = stored_columns(rel, feed->relid),
 					  .past = r->tally.past,
+					  .was_caught_up = !r->state.is_behind,
 					  .keep_bad = keep_record,
 					  .arg = r};
 
@@ -168,7 +169,7 @@ apply_changes(BifangFeedRun *r, Relation rel, Snapshot snap)
 	bifang_events_read(&e);
 	await_other_halves(r, e.lone_halves);
 	if (r->is_partial && r->intake->n > 1 &&
-		(e.lacks_first_row || ends_snapshot(r, &e.past.snapshot) ||
+		(e.lacks_first_row || e.has_guessed || ends_snapshot(r, &e.past.snapshot) ||
 		 (bifang_key_attnums(rel) != NIL && bifang_events_rest_has_moved_key(&e))))
 		ask_for_all(r);
 	bifang_events_check_first_row(&e);

@@ -38,14 +38,17 @@ seek_of(FunctionCallInfo fcinfo)
 	return to;
 }
 
-/* Where the records come again, they tell of their keys again. Expired rows stay away. */
+/* Where the records come again, they tell of their keys and last columns again. Expired rows stay
+ * away. */
 static void
 keep_past(const BifangFeedMark *from, BifangFeedMark *to)
 {
 	to->past.expired_before = from->past.expired_before;
 	to->past.expiry_rule = from->past.expiry_rule;
 	to->past.n_columns = from->past.n_columns;
-	to->past.columns = from->past.columns;
+	to->past.columns = bifang_feed_past_copy(&from->past).columns;
+	for (int32 i = 0; i < to->past.n_columns; i++)
+		to->past.columns[i].last = (BfEventPlace){0};
 	for (int32 p = 0; p < Min(from->past.n_trust, Min(from->n, to->n)); p++)
 		if (to->offsets[p] >= from->offsets[p])
 			*bifang_feed_trust(&to->past, p) = from->past.trust[p];

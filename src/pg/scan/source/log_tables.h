@@ -32,8 +32,8 @@ extern void bifang_records_check_columns(Oid relid);
  * column of type bytea with a BfEvent. `key` has the attribute numbers of the primary key.
  */
 extern void bifang_records_as_changes(BifangScan *s, const List *key);
-/* Returns how such a scan decodes its records. */
-extern const BfValueSpec *bifang_records_spec(const BifangScan *s);
+/* Returns how such a scan decodes its records. That can be changed until its first row. */
+extern BfValueSpec *bifang_records_spec(const BifangScan *s);
 
 /* What an ingest learns from the scans of its feed. */
 typedef struct BifangRecordsWatcher

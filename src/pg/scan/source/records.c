@@ -110,7 +110,7 @@ bifang_records_as_changes(BifangScan *s, const List *key)
 	MemoryContextSwitchTo(old);
 }
 
-const BfValueSpec *
+BfValueSpec *
 bifang_records_spec(const BifangScan *s)
 {
 	return ((const BifangRecords *) s->work->own)->values;

@@ -148,6 +148,27 @@ names_in(const char *option, const char *text)
 	return all;
 }
 
+/* Semicolons stand between the columns. */
+static void
+add_dropped_columns(BfValueSpec *spec, const char *text)
+{
+	char *const **columns = palloc(sizeof(void *) * (strlen(text) + 1));
+	const char *end = text + strlen(text);
+	const char *start = text;
+	bool is_quoted = false;
+
+	for (const char *p = text; p <= end; p++)
+	{
+		is_quoted ^= *p == '"';
+		if (*p != '\0' && (*p != ';' || is_quoted))
+			continue;
+		columns[spec->n_dropped_columns++] =
+			names_in("dropped_columns", pnstrdup(start, (Size) (p - start)));
+		start = p + 1;
+	}
+	spec->dropped_columns = columns;
+}
+
 /* A table that became a feed by ALTER has not inherited its parent's defaults. */
 static Node *
 default_of_feed(const BifangOptions *o, Relation rel, Form_pg_attribute att)
@@ -180,8 +201,9 @@ set_absent_value(BfValueMember *m, const char *option, Node *default_expr)
 }
 
 static void
-expect_in_events(BfValueMember *m, Form_pg_attribute att)
+expect_in_events(BfValueMember *m, Form_pg_attribute att, bool may_be_absent)
 {
+	m->may_be_absent = may_be_absent;
 	m->column_id = bf_source_column_id(bifang_to_utf8(NameStr(att->attname)), 0);
 	if (att->attnotnull && m->if_absent == NULL && m->absence_hint == NULL)
 		m->absence_hint = "If the source has dropped the column, drop it in the lake table too. "
@@ -300,8 +322,8 @@ add_members(BfValueSpec *spec, const BifangOptions *o, Relation rel)
 		set_absent_value(&m, co.if_absent,
 						 o->feeds_parent && att->attgenerated == '\0' ? default_of_feed(o, rel, att)
 																	  : NULL);
-		if (o->envelope != BF_ENVELOPE_NONE && att->attinhcount > 0 && !co.may_be_absent)
-			expect_in_events(&m, att);
+		if (o->envelope != BF_ENVELOPE_NONE && att->attinhcount > 0 && !m.of_key)
+			expect_in_events(&m, att, co.may_be_absent || o->may_be_absent);
 		Assert(spec->schema.n_fields > spec->reason_field);
 		f->name = name;
 		set_type(f, att);
@@ -463,6 +485,8 @@ bifang_values_spec(const BifangOptions *o, const BfSchema *log, int32 value_fiel
 		spec->schema.fields[spec->schema.n_fields++] =
 			(BfField){.name = BF_REASON_COLUMN, .type = BF_TYPE(STRING)};
 	add_members(spec, o, rel);
+	if (o->dropped_columns != NULL)
+		add_dropped_columns(spec, o->dropped_columns);
 	settle_hiding(spec, o);
 	table_close(rel, NoLock);
 	return spec;

@@ -45,19 +45,29 @@ for my $n (1, 3)
 	fed("back$n", $n, 'id int, v text', 'id', $debezium);
 	becomes("back$n", [ changes('"id": 1, "v": "old"') ], '(1,old)', 'a row');
 	stops("back$n", [ changes('"id": 2', '"id": 3, "v": "new"') ], $lacks, 'a column that is dropped and added again stops the feed');
-	sql("ALTER TABLE back$n DROP v; ALTER TABLE back$n ADD v text DEFAULT 'x'");
-	my ($time) = rows("back$n") =~ /member v again.* (\d{13})\b/s;
-	is($time, $clock - 1, "... also if both were before the lake table's DROP");
-	goes_on("back$n", "ALTER FOREIGN TABLE back${n}_topic OPTIONS (SET ignored_members 'v, $time')", '(1,x)(2,x)(3,new)', '... until it knows the time');
+	like(sql("ALTER TABLE back$n DROP v") . rows("back$n"), qr/no column reads: v/, "... also after the lake table's DROP");
+	goes_on("back$n", "ALTER TABLE back$n ADD v text DEFAULT 'x'", '(1,x)(2,x)(3,new)', '... whose ADD gets the new values');
 
-	fed("swap$n", $n, 'id int, v text', 'id', $debezium);
-	send_to("swap$n", changes('"id": 1, "v": "old"', '"id": 2, "v": "old", "w": "a"', '"id": 3, "v": "b"'));
-	sql("ALTER TABLE swap$n ADD w text; ALTER TABLE swap$n DROP v; ALTER TABLE swap$n RENAME w TO v");
-	($time) = rows("swap$n") =~ /member v is that of a dropped column.* (\d{13})\b/s;
-	is($time, $clock - 1, "a column with a dropped one's name does not get its values");
-	my $listed = sql("SELECT option_value FROM pg_foreign_table, pg_options_to_table(ftoptions) WHERE ftrelid = 'swap${n}_topic'::regclass AND option_name = 'ignored_members'");
-	goes_on("swap$n", "ALTER FOREIGN TABLE swap${n}_topic OPTIONS (SET ignored_members '$listed, v, @{[ $time // 0 ]}')", '(1,)(2,a)(3,b)', '... and goes on when it knows the time');
-	goes_on("swap$n", "SELECT FROM bifang.seek_feed('swap${n}_topic', 0)", '(1,)(2,a)(3,b)', '... also after a rewind');
+	# The lake table is altered only after all events, which arrive in the opposite order of the partitions.
+	for my $case (
+		[ 'swap', 'ADD w text; DROP v; RENAME w TO v', '(1,b)(2,a)(3,)', '"id": 3, "v": "old"', '"id": 2, "v": "old", "w": "a"', '"id": 1, "v": "b"' ],
+		[ 'twice', 'DROP v; ADD v int; DROP v; ADD v text', '(1,c)(2,)(3,)(4,)(5,)', '"id": 5, "v": "a"', '"id": 4', '"id": 3, "v": 3', '"id": 2', '"id": 1, "v": "c"' ],
+		[ 'retired', 'RENAME v TO v_old; ADD v text; DROP v_old', '(1,c)(2,b)(3,)', '"id": 3, "v": "old"', '"id": 2, "v_old": "old", "v": "b"', '"id": 1, "v": "c"' ],
+		[ 'unseen', 'RENAME v TO v_old; ADD v text; DROP v_old', '(1,)', '"id": 1, "v": "old"' ],
+		[ 'replaced', 'ADD w text; RENAME v TO v_old; RENAME w TO v; DROP v_old', '(1,c)(2,b)(3,a)(4,)',
+			'"id": 4, "v": "old"', '"id": 3, "v": "old", "w": "a"', '"id": 2, "v_old": "old", "v": "b"', '"id": 1, "v": "c"' ],
+		[ 'renamed', 'RENAME v TO "w;"; DROP "w;"', '(1)(2)(3)', '"id": 3, "v": "a"', '"id": 2, "w;": "a"', '"id": 1' ])
+	{
+		my ($name, $alter, $expected, @events) = @{$case};
+		my $t = $name . $n;
+
+		fed($t, $n, 'id int, v text', 'id', $debezium);
+		send_to($t, changes(@events));
+		sql("ALTER TABLE $t $_; SELECT pg_sleep(0.002)") for split /; /, $alter;
+		is(sql("BEGIN; " . "SELECT FROM bifang.ingest('$t', 1); " x @events) . rows("ONLY $t") . sql('ROLLBACK'), $expected, "$alter: no column gets another one's values");
+		goes_on($t, 'SELECT', $expected, '... nor in one ingest');
+		goes_on($t, "SELECT FROM bifang.seek_feed('${t}_topic', 0)", $expected, '... nor after a rewind');
+	}
 
 	fed("reused$n", $n, 'id int, v text', 'id', $debezium);
 	becomes("reused$n", [ changes('"id": 1, "v": "old"') ], '(1,old)', 'a row');
@@ -70,9 +80,31 @@ my @overtaken = changes('"id": 1, "v": "a"', '"id": 2');
 becomes('overtaken', [ $overtaken[1] ], '(2,)', "one partition's event overtakes");
 stops('overtaken', [ $overtaken[0] ], $lacks, '... the only one that has the member');
 
+fed('ahead', 3, 'id int, v text', 'id', $debezium);
+my @ahead = changes('"id": 1, "v": "old"', '"id": 2', '"id": 3, "v": "new"');
+becomes('ahead', [ @ahead[ 0, 2 ] ], '(1,old)(3,new)', "a new column's event overtakes the one that shows the drop");
+sql('ALTER TABLE ahead DROP v; ALTER TABLE ahead ADD v text');
+stops('ahead', [ $ahead[1] ], qr/member v at offset 0 was stored in a column that no longer.*HINT: .*seek_feed/s, '... which stops the feed');
+goes_on('ahead', q{SELECT FROM bifang.seek_feed('ahead_topic', 0)}, '(1,)(2,)(3,new)', '... until it is rewound');
+
 $n_partitions = 1;
-fed('required', 1, 'id int, v text NOT NULL', 'id', $debezium);
-stops('required', [ changes('"id": 1, "v": "a"', '"id": 2') ], qr/v: .*no member.*HINT: +If the source has dropped/s, 'a NOT NULL column is told to go too');
+fed('required', 1, 'id int, v text NOT NULL', 'id', "$debezium, bad_records 'skip'");
+stops('required', [ changes('"id": 1, "v": "a"', '"id": 2') ], qr/v: .*no member.*HINT: +If the source has dropped/s, 'a NOT NULL column is told to go too, and nothing is skipped');
+
+fed('early', 1, 'id int, v text', 'id', $debezium);
+sql('ALTER TABLE early DROP v; SELECT pg_sleep(0.01)');
+stops('early', [ [ undef, '{"op": "c", "after": {"id": 1, "v": "a"}}' ] ], qr/no column reads: v.*HINT: .*"dropped_columns"/s, 'the lake table drops a column first');
+goes_on('early', q{ALTER FOREIGN TABLE early_topic OPTIONS (SET dropped_columns 'v, 9000000000000')}, '(1)', '... and needs the time of its source');
+
+fed('paths', 1, 'id int, city text', 'id', $debezium);
+sql(q{ALTER FOREIGN TABLE paths_topic ALTER city OPTIONS (member 'after.v.city')});
+becomes('paths', [ changes('"id": 1, "v": {"city": "a"}', '"id": 2, "v": {}') ], '(1,a)(2,)', 'a document may lack a member');
+stops('paths', [ changes('"id": 3') ], qr/lacks the member after.v.city/, '... but a row may not lack the document');
+
+fed('resent', 1, 'id int, v text', 'id', $debezium);
+becomes('resent', [ map { [ undef, qq({"id": $_}) ] } '1, "__source_ts_ms": 1', '2, "v": "a", "__source_ts_ms": 2', '1, "__source_ts_ms": 1' ], '(1,)(2,a)',
+	"flattened events can have their source's time");
+becomes('resent', [ [ undef, '{"id": 2, "v": "b", "__source_ts_ms": 0}' ] ], '(1,)(2,b)', '... which need not ascend');
 
 fed('source', 1, 'id int, source text', 'id', $debezium);
 stops('source', [ changes('"id": 1, "source": "a"', '"id": 2') ], qr/lacks the member source/, "a column does not turn to the event's own member");

@@ -34,7 +34,7 @@ goes_on('a', q{ALTER TABLE a ADD coupon text DEFAULT 'none'; ALTER TABLE a ALTER
 sql('DELETE FROM ONLY a WHERE id > 1');
 stops('a', [ changes('c', '{"id": 2, "status": "a", "coupon": null}', '{"id": 3, "state": "b", "coupon": null}') ], qr/no column reads: state/, 'so does a renamed one');
 goes_on('a', 'ALTER TABLE a RENAME status TO state', '(1,new,none)(2,a,)(3,b,)', 'a renamed column reads both names');
-send_to('a', changes('u', '{"id": 2, "status": "c", "coupon": null}', '{"id": 3, "state": "d", "coupon": null, "status": "e"}'));
+send_to('a', changes('u', '{"id": 2, "state": "c", "coupon": null}', '{"id": 3, "state": "d", "coupon": null, "status": "e"}'));
 goes_on('a', 'ALTER TABLE a ADD status text, DROP coupon', '(1,new,)(2,c,)(3,d,e)', 'its name can be used again, and a dropped member is ignored');
 send_to('a', [ '{"id": 1}', undef ], [ '{"offset": 2}', undef ], changes('c', '{"offset": 5, "state": "f", "status": null}'));
 goes_on('a', 'ALTER TABLE a RENAME id TO "offset"', '(3,d,e)(5,f,)', 'the key is renamed, also in tombstones');

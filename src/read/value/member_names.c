@@ -1,0 +1,254 @@
+/*
+ * read/value/member_names.c: see member_names.h.
+ */
+#include "read/value/member_names.h"
+
+#include "base/ascii.h"
+#include "base/minmax.h"
+#include "read/value/internal.h"
+#include "read/value/source_columns.h"
+
+#define TIME_DIGITS 13
+
+/* ---- the names ---- */
+
+/* In a list of names, a time in milliseconds behind a name tells until when it had that meaning. */
+static int64_t
+time_in(const char *item)
+{
+	int64_t ms;
+
+	return item != NULL && strlen(item) == TIME_DIGITS &&
+				   bf_ascii_number((const uint8_t *) item, TIME_DIGITS, INT64_MAX, &ms) ==
+					   TIME_DIGITS
+			   ? ms
+			   : BF_NO_TIME;
+}
+
+static bool
+is_dropped(const BfMemberNames *m, int32_t column)
+{
+	return column >= m->spec->schema.n_fields;
+}
+
+/* Returns the number of items in the column's list, which begins with the newest name. */
+static int32_t
+list_of(const BfMemberNames *m, int32_t column, char *const **items)
+{
+	int32_t n = 0;
+
+	*items = is_dropped(m, column) ? m->spec->dropped_columns[column - m->spec->schema.n_fields]
+								   : m->spec->members[column].former_names;
+	while (*items != NULL && (*items)[n] != NULL)
+		n++;
+	return n;
+}
+
+static bool
+is_listed(const BfMemberNames *m, const char *name)
+{
+	char *const *items;
+
+	for (int32_t column = 0; column < m->n_columns; column++)
+		for (int32_t i = list_of(m, column, &items); i-- > 0;)
+			if (bf_ascii_same(items[i], name))
+				return true;
+	return false;
+}
+
+static void
+add_name(BfMemberNames *m, int32_t column, char *text, int64_t until_ms)
+{
+	m->names[m->n] = (BfMemberName){text, column, m->n - m->starts[column], until_ms};
+	m->n++;
+}
+
+static BfStatus
+add_column(BfArena *a, BfMemberNames *m, int32_t column, BfError *err)
+{
+	char *const *items;
+	const int32_t n_items = list_of(m, column, &items);
+	const char *own;
+	char *copy;
+
+	for (int32_t i = n_items; i-- > 0;)
+		if (time_in(items[i]) == BF_NO_TIME)
+			add_name(m, column, items[i], time_in(items[i + 1]));
+	if (is_dropped(m, column) || !m->spec->members[column].is_named)
+		return BF_OK;
+	own = m->spec->schema.fields[column].name;
+	if (n_items == 0 && !is_listed(m, own))
+		return BF_OK;
+	BF_TRY_PTR(a, copy, bf_arena_strdup(a, own), err);
+	add_name(m, column, copy, INT64_MAX);
+	return BF_OK;
+}
+
+/* Of two owners of a name, the one with the lesser time had it first. */
+static bool
+is_earlier(const BfMemberName *a, const BfMemberName *b)
+{
+	return a->until_ms != b->until_ms ? a->until_ms < b->until_ms : a < b;
+}
+
+static void
+link_owners(const BfMemberNames *m, BfMemberName *name)
+{
+	for (const BfMemberName *other = m->names; other < m->names + m->n; other++)
+	{
+		if (other == name || !bf_ascii_same(other->text, name->text))
+			continue;
+		if (is_earlier(other, name) &&
+			(name->previous == NULL || is_earlier(name->previous, other)))
+			name->previous = other;
+		if (is_earlier(name, other) && (name->next == NULL || is_earlier(other, name->next)))
+			name->next = other;
+	}
+}
+
+BfStatus
+bf_member_names_init(BfArena *a, const BfValueSpec *spec, BfMemberNames *out, BfError *err)
+{
+	int32_t n_items = 0;
+	char *const *items;
+
+	*out = (BfMemberNames){spec, spec->schema.n_fields + spec->n_dropped_columns};
+	for (int32_t column = 0; column < out->n_columns; column++)
+		n_items += list_of(out, column, &items);
+	BF_NEW(a, out->names, n_items > 0 ? n_items + out->n_columns : 1, err);
+	BF_NEW(a, out->starts, out->n_columns + 1, err);
+	BF_NEW(a, out->stages, out->n_columns, err);
+	for (int32_t column = 0; n_items > 0 && column < out->n_columns; column++)
+	{
+		BF_TRY(add_column(a, out, column, err));
+		out->starts[column + 1] = out->n;
+	}
+	for (int32_t i = 0; i < out->n; i++)
+		link_owners(out, &out->names[i]);
+	return BF_OK;
+}
+
+int32_t
+bf_member_names_last_stage(const BfMemberNames *m, int32_t column)
+{
+	return BF_MAX(m->starts[column + 1] - m->starts[column] - !is_dropped(m, column), 0);
+}
+
+/* ---- a row ---- */
+
+/* Returns true if the column was at an earlier stage. */
+static bool
+advance(BfMemberNames *m, int32_t column, int32_t stage)
+{
+	stage = BF_MIN(stage, bf_member_names_last_stage(m, column));
+	if (m->stages[column] >= stage)
+		return false;
+	m->stages[column] = stage;
+	return true;
+}
+
+/* Returns the first owner that has not lost the name, or NULL. */
+static const BfMemberName *
+owner_of(const BfMemberNames *m, const BfMemberName *first)
+{
+	while (first != NULL && m->stages[first->column] > first->stage)
+		first = first->next;
+	return first;
+}
+
+static bool
+is_always_sent(const BfMemberNames *m, int32_t column)
+{
+	return m->spec->has_whole_rows &&
+		   (is_dropped(m, column) || !m->spec->members[column].may_be_absent);
+}
+
+/* The rules 1 to 3. Returns true if a column has advanced. */
+static bool
+apply_rules(BfMemberNames *m, const BfMemberName *name)
+{
+	const BfMemberName *owner =
+		name->is_in_row && name->previous == NULL ? owner_of(m, name) : NULL;
+	bool has_moved = owner != NULL && advance(m, owner->column, owner->stage);
+
+	if (name->previous != NULL && m->stages[name->column] >= name->stage)
+		has_moved |= advance(m, name->previous->column, name->previous->stage + 1);
+	if (!name->is_in_row && m->stages[name->column] == name->stage &&
+		is_always_sent(m, name->column))
+		has_moved |= advance(m, name->column, name->stage + 1);
+	return has_moved;
+}
+
+typedef enum Attempt
+{
+	WITH_ALL_RULES,
+	WITHOUT_TIMES,
+	WITHOUT_ORDER
+} Attempt;
+
+/* The rules 4 and 5. */
+static void
+begin_stages(BfMemberNames *m, const BfEventPlace *at, Attempt attempt)
+{
+	for (int32_t column = 0; column < m->n_columns; column++)
+	{
+		const BfWatchedColumn *known = m->spec->known != NULL ? m->spec->known[column] : NULL;
+		const int32_t last = bf_member_names_last_stage(m, column);
+
+		m->stages[column] = BF_STAGE_UNBORN;
+		for (int32_t stage = 0; known != NULL && stage <= last; stage++)
+			if ((attempt < WITHOUT_ORDER || (is_dropped(m, column) && stage == last)) &&
+				bf_event_place_follows(at, &known[stage].first))
+				m->stages[column] = stage;
+	}
+	for (const BfMemberName *name = m->names; name < m->names + m->n; name++)
+		if (name->until_ms < BF_NO_TIME && at->source_ms > name->until_ms &&
+			(attempt == WITH_ALL_RULES || name->next == NULL))
+			(void) advance(m, name->column, name->stage + 1);
+}
+
+/* Returns true if each of the row's known names has its column. */
+static bool
+try_to_choose(BfMemberNames *m, const BfEventPlace *at, Attempt attempt)
+{
+	bool has_moved = true;
+
+	begin_stages(m, at, attempt);
+	while (has_moved)
+	{
+		has_moved = false;
+		for (const BfMemberName *name = m->names; name < m->names + m->n; name++)
+			has_moved |= apply_rules(m, name);
+	}
+	for (const BfMemberName *name = m->names; name < m->names + m->n; name++)
+		if (name->is_in_row && name->previous == NULL && owner_of(m, name) == NULL)
+			return false;
+	return true;
+}
+
+void
+bf_member_names_choose(BfMemberNames *m, const BfJsonNode *row, const BfEventPlace *at)
+{
+	for (BfMemberName *name = m->names; name < m->names + m->n; name++)
+		name->is_in_row = bfi_json_member(row, name->text) != NULL;
+	if (!try_to_choose(m, at, WITH_ALL_RULES) && !try_to_choose(m, at, WITHOUT_TIMES) &&
+		!try_to_choose(m, at, WITHOUT_ORDER))
+		(void) try_to_choose(m, at, WITH_ALL_RULES);
+}
+
+const BfMemberName *
+bf_member_names_held(const BfMemberNames *m, int32_t column)
+{
+	const int32_t i = m->starts[column] + m->stages[column];
+
+	return i >= m->starts[column] && i < m->starts[column + 1] && m->names[i].is_in_row
+			   ? &m->names[i]
+			   : NULL;
+}
+
+bool
+bf_member_names_is_taken(const BfMemberNames *m, int32_t column)
+{
+	return m->starts[column + 1] > m->starts[column] &&
+		   m->names[m->starts[column + 1] - 1].is_in_row && bf_member_names_held(m, column) == NULL;
+}
