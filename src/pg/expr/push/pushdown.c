@@ -274,15 +274,24 @@ bifang_pushdown_eval(BifangPushdown *p, bool explain)
 
 /* ---- values that change during a scan ---- */
 
+typedef struct Comparison
+{
+	const BifangPushValue *value;
+	ExprContext *econtext;
+	volatile bool is_same;
+} Comparison;
+
 /* The copy of an expanded array is flat, as the earlier value is. */
 static void
-compare_value(const BifangPushValue *v, ExprContext *econtext, volatile bool *is_same)
+compare_value(void *arg)
 {
-	MemoryContext old = MemoryContextSwitchTo(econtext->ecxt_per_tuple_memory);
+	Comparison *c = arg;
+	const BifangPushValue *v = c->value;
+	MemoryContext old = MemoryContextSwitchTo(c->econtext->ecxt_per_tuple_memory);
 	bool isnull;
-	const Datum datum = ExecEvalExpr(v->state, econtext, &isnull);
+	const Datum datum = ExecEvalExpr(v->state, c->econtext, &isnull);
 
-	*is_same = same_value(v, true, isnull, isnull ? 0 : datumCopy(datum, v->by_value, v->len));
+	c->is_same = same_value(v, true, isnull, isnull ? 0 : datumCopy(datum, v->by_value, v->len));
 	MemoryContextSwitchTo(old);
 }
 
@@ -291,14 +300,13 @@ static bool
 has_same_value(const BifangPushValue *v, ExprContext *econtext)
 {
 	BfStatus status pg_attribute_unused();
-	volatile bool is_same = false;
+	Comparison c = {v, econtext};
 
 	if (v->is_built_in)
-		BIFANG_GUARDED_BY(bifang_drop_data_error, status, compare_value(v, econtext, &is_same),
-						  NULL);
+		BIFANG_GUARDED_BY(bifang_drop_data_error, status, compare_value(&c), NULL);
 	else
-		compare_value(v, econtext, &is_same);
-	return is_same;
+		(void) bifang_attempt(compare_value, &c);
+	return c.is_same;
 }
 
 /* The values are in the order of their evaluation, so one that guards another is compared first. */

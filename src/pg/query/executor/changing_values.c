@@ -35,7 +35,8 @@ mutable_conditions(const ForeignScanState *node)
 			   : NIL;
 }
 
-/* Can a row that the scan would drop change a setting, by an earlier condition? */
+/* Does a condition call set_config() for rows that a later one would drop? A user's function does
+ * not count: as in an index scan, it is not called for the rows that the scan skips. */
 static bool
 sets_before_reading(const BifangWatchedRun *run, const List *conditions)
 {
@@ -47,7 +48,7 @@ sets_before_reading(const BifangWatchedRun *run, const List *conditions)
 
 		if (sets && d.reads_settings)
 			return true;
-		sets |= d.sets_settings || d.may_set_settings;
+		sets |= d.sets_settings;
 	}
 	return false;
 }

@@ -71,6 +71,8 @@ like_the_heap("SELECT count(*), sum(id), bool_and(id <> $_ OR noted(7)) FROM @ W
 like_the_heap(fetched_around("k = $n", 'SET app.n = 7; FETCH 2 c; SET app.n = 5'));
 like_the_heap(fetched_around("k = $n", q{SET app.n = 'none'}) =~ s/;\ FETCH\ 2\ c;\ SELECT.*//rx);
 like(output_of(fetched_around("k = $n", q{SET app.n = 'none'}) =~ s/@/l/grx), qr/ERROR.*invalid\ input/x, 'a value that fails now raises its error');
+like_the_heap("DECLARE c CURSOR FOR SELECT id FROM @ WHERE id < 6 AND k = app_n(); FETCH 1 c; SET app.n = $_; FETCH 2 c; SELECT 1") for q{''}, 7;
+like(output_of(fetched_around('k = app_n()', q{SET app.n = ''}) =~ s/@/l/grx), qr/ERROR.*invalid\ input/x, 'so does a function of the user');
 like_the_heap('DELETE FROM @ WHERE id % 7 = 0; ' . fetched_around("k = $n", 'DELETE FROM @ WHERE id < 500; SET app.n = 7'), qw(l tiers));
 like_the_heap('SET bifang.thread_rows_min = 1000; ' . fetched_around($_, 'SET app.n = 7', 2), qw(l unflushed parquet)) for "k = $n", "id IN ($n, $n + 1, $n + 9000, $n + 9001, $n + 15000, $n + 25000) AND k >= 0";
 
@@ -111,6 +113,7 @@ note('the statement changes the setting itself');
 my $next = q{set_config('app.n', ((k + 3) % 100)::text, true)};
 like_the_heap("SELECT count(*), sum(id), max(s) FROM (SELECT id, $_ AS s FROM @ WHERE k = $n OFFSET 0) s", @tables) for $next, 'noted((k + 3) % 100)::text';
 like_the_heap("SELECT count(*), sum(id) FROM @ WHERE $_") for "k = $n AND noted((k + 3) % 100)", "set_config('app.n', (id / 7 % 2 + 90)::text, true) <> '' AND k = $n";
+like_the_heap(q{SELECT id, noted(NULL) FROM @ WHERE id < 6 AND k = app_n()});
 like_the_heap(q{SELECT count(*), max(s) FROM (SELECT set_config('timezone', 'America/Lima', true) AS s FROM @ WHERE ts::date = '2026-01-02' OFFSET 0) s});
 $node->safe_psql('postgres', <<'SQL');
 CREATE FUNCTION note_row() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN PERFORM noted((coalesce(new.k, old.k) + 3) % 100); RETURN coalesce(new, old); END $$;
@@ -155,4 +158,11 @@ for my $statement ((map { fetched_around($_, 'SET app.other = 1') . '; CLOSE c' 
 
 	unlike($scan // 'ERROR', qr/ERROR|Removed\ by\ Filter:\ \d{3}/x, $statement);
 }
+
+note('a function with the default label that sets nothing');
+$node->safe_psql('postgres', <<'SQL');
+CREATE FUNCTION ok(n int) RETURNS bool LANGUAGE plpgsql AS $$ BEGIN RETURN n > 0; END $$;
+SQL
+unlike(output_of("EXPLAIN ANALYZE SELECT count(*) FROM l WHERE $_"), qr/ERROR|Removed\ by\ Filter:\ \d{4}/x, "skips rows: $_")
+	for 'ok(id) AND k = app_n()', q{ts < now() - (now() - '2026-01-01 05:00') AND ok(id) AND k = app_n()};
 done_testing();
