@@ -8,6 +8,14 @@
 
 #include "tcop/pquery.h"
 
+/* True during ExecutorStart() of a cursor or of a driver's portal, with or without a name. Each
+ * fetch from it has its own statement_timestamp(). */
+static inline bool
+bifang_starts_client_portal(void)
+{
+	return ActivePortal != NULL && ActivePortal->status == PORTAL_DEFINED && ActivePortal->visible;
+}
+
 /*
  * True during ExecutorStart() of a run whose rows can be fetched after other statements, and so
  * under other settings. The portals of EXECUTE and of the simple protocol are hidden, and the next
@@ -16,8 +24,7 @@
 static inline bool
 bifang_starts_cursor(void)
 {
-	return ActivePortal != NULL && ActivePortal->status == PORTAL_DEFINED &&
-		   ActivePortal->visible && ActivePortal->name[0] != '\0';
+	return bifang_starts_client_portal() && ActivePortal->name[0] != '\0';
 }
 
 #endif

@@ -358,3 +358,18 @@ bifang_has_parameter(Node *e, ParamKind kind)
 {
 	return find_parameter(e, &kind);
 }
+
+static bool
+find_statement_time(Node *node, void *unused)
+{
+	if (node != NULL && IsA(node, FuncExpr) &&
+		((const FuncExpr *) node)->funcid == F_STATEMENT_TIMESTAMP)
+		return true;
+	return node != NULL && expression_tree_walker(node, find_statement_time, NULL);
+}
+
+bool
+bifang_reads_statement_time(Node *e)
+{
+	return find_statement_time(e, NULL);
+}

@@ -54,5 +54,7 @@ extern List *bifang_plan_expressions(const Plan *plan);
 extern List *bifang_plan_children(Plan *plan);
 /* True if the expression contains a Param of the given kind. The walk does not enter subqueries. */
 extern bool bifang_has_parameter(Node *e, ParamKind kind);
+/* True if the expression calls statement_timestamp(). The walk does not enter subqueries. */
+extern bool bifang_reads_statement_time(Node *e);
 
 #endif

@@ -322,10 +322,10 @@ bifang_pushdown_is_current(BifangPushdown *p)
 }
 
 void
-bifang_pushdown_drop_changing(BifangPushdown *p)
+bifang_pushdown_drop_changing(BifangPushdown *p, bool only_time)
 {
 	bifang_foreach (Node, clause, p->clauses)
-		if (can_change(p, clause))
+		if (only_time ? bifang_reads_statement_time(clause) : can_change(p, clause))
 			*(BifangCond *) list_nth(p->conds, foreach_current_index(clause)) =
 				(BifangCond){BIFANG_COND_UNKNOWN, .value = -1};
 	p->evaluated = false;

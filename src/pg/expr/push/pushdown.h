@@ -67,8 +67,9 @@ extern bool bifang_pushdown_eval(BifangPushdown *p, bool explain);
 /* False if a stable function or the session's time zone would give another predicate now. Changes
  * no value. */
 extern bool bifang_pushdown_is_current(BifangPushdown *p);
-/* From the next evaluation on, the clauses that depend on one of those match every row. */
-extern void bifang_pushdown_drop_changing(BifangPushdown *p);
+/* From the next evaluation on, the clauses that depend on one of those match every row. With
+ * `only_time`, only those do that call statement_timestamp(). */
+extern void bifang_pushdown_drop_changing(BifangPushdown *p, bool only_time);
 /* NULL: every row may match. Values are copied into the arena. */
 extern const BfPred *
 bifang_pushdown_pred(const BifangPushdown *p, BfArena *a, BifangPushColumnOf column_of, void *arg);

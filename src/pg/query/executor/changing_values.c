@@ -54,13 +54,16 @@ sets_before_reading(const BifangWatchedRun *run, const List *conditions)
 }
 
 static void
-leave_to_executor(BifangScanNode *n)
+leave_to_executor(BifangScanNode *n, bool only_time)
 {
-	bifang_scan_drop_changing_conditions(n->scan);
-	bifang_sieve_drop_changing(n->sieve);
-	n->run = NULL;
+	bifang_scan_drop_changing_conditions(n->scan, only_time);
+	bifang_sieve_drop_changing(n->sieve, only_time);
+	if (!only_time)
+		n->run = NULL;
 }
 
+/* statement_timestamp() changes with each fetch, so a scan that cannot resume never relies on it.
+ * A setting hardly changes, and its condition may spare whole folders or topics. */
 void
 bifang_node_watch_values(ForeignScanState *node)
 {
@@ -73,7 +76,9 @@ bifang_node_watch_values(ForeignScanState *node)
 	n->run = run;
 	bifang_scan_want_places(n->scan);
 	if (sets_before_reading(run, node->ss.ps.plan->qual))
-		leave_to_executor(n);
+		leave_to_executor(n, false);
+	else if (n->may_pause && !bifang_scan_may_resume(n->scan))
+		leave_to_executor(n, true);
 }
 
 static void
@@ -99,7 +104,7 @@ bifang_node_check_values(ForeignScanState *node)
 	if (n->slice->row == 0 ||
 		(bifang_scan_values_are_current(n->scan) && bifang_sieve_is_current(n->sieve)))
 		return;
-	leave_to_executor(n);
+	leave_to_executor(n, false);
 	n->has_resumed = true;
 	if (!bifang_scan_resume(n->scan, node->ss.ps.state->es_snapshot))
 		refuse(node);

@@ -23,8 +23,9 @@ extern BifangSieve *bifang_sieve_new(ForeignScanState *node, BifangScan *s);
 extern void bifang_sieve_batch(BifangSieve *v);
 /* False if a setting has changed that one of its conditions was compiled with. */
 extern bool bifang_sieve_is_current(const BifangSieve *v);
-/* From now on it ends before the first condition that depends on a setting. */
-extern void bifang_sieve_drop_changing(BifangSieve *v);
+/* From now on it ends before the first condition that depends on a setting, or with `only_time`
+ * before the first that calls statement_timestamp(). */
+extern void bifang_sieve_drop_changing(BifangSieve *v, bool only_time);
 /* The number of the first condition that has been found to need the executor, from 1; 0: none. */
 extern int bifang_sieve_first_left(const BifangSieve *v);
 
@@ -58,6 +59,7 @@ typedef struct BifangScanNode
 	void (*before_reading)(void *arg, BifangScan *scan);
 	void *before_reading_arg;
 	bool has_run;
+	bool may_pause;		   /* a client may fetch the rows in several statements */
 	BifangWatchedRun *run; /* NULL: no condition that drops rows depends on a setting */
 	uint64 checked_fetch;  /* the run's last fetch in which the values were checked */
 	bool has_resumed;	   /* after a value had changed */

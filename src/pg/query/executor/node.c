@@ -5,6 +5,7 @@
 
 #include "pg/query/fdw.h"
 #include "pg/query/planner/plan.h"
+#include "pg/server/cursor.h"
 #include "pg/server/pins.h"
 #include "pg/server/version.h"
 
@@ -86,6 +87,7 @@ bifang_node_begin(ForeignScanState *node, int eflags, bool locks_rows)
 
 	n->scan = new_scan(node, eflags);
 	n->slice = bifang_scan_slice(n->scan);
+	n->may_pause = bifang_starts_client_portal();
 	n->sampler = bifang_sampler_new(node, n->scan);
 	if (locks_rows || (((ForeignScan *) node->ss.ps.plan)->fsSystemCol && changes))
 		bifang_scan_want_ctids(n->scan, changes);

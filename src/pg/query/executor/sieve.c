@@ -39,6 +39,7 @@ struct BifangSieve
 	int first_left;		  /* of the conditions, from 1; 0: none */
 	bool reads_settings;  /* its condition does */
 	bool spares_settings; /* it must not */
+	bool spares_time;	  /* it must not call statement_timestamp() */
 };
 
 BifangSieve *
@@ -94,9 +95,11 @@ prepare(BifangSieve *v)
 	{
 		Expr *clause = list_nth(clauses, i);
 		const bool reads = contain_mutable_functions((Node *) clause);
-		const int32 longer = reads && v->spares_settings
-								 ? BF_EXPR_NONE
-								 : bifang_compile_clause(v->compiler, v->condition, clause);
+		const bool is_spared = v->spares_settings
+								   ? reads
+								   : v->spares_time && bifang_reads_statement_time((Node *) clause);
+		const int32 longer =
+			is_spared ? BF_EXPR_NONE : bifang_compile_clause(v->compiler, v->condition, clause);
 
 		v->reads_settings |= reads && longer != BF_EXPR_NONE;
 		v->first_left = longer == BF_EXPR_NONE ? i + 1 : 0;
@@ -121,9 +124,10 @@ bifang_sieve_is_current(const BifangSieve *v)
 }
 
 void
-bifang_sieve_drop_changing(BifangSieve *v)
+bifang_sieve_drop_changing(BifangSieve *v, bool only_time)
 {
-	*v = (BifangSieve){v->node, v->scan, v->rows_seen, .spares_settings = true};
+	*v = (BifangSieve){v->node, v->scan, v->rows_seen, .spares_settings = !only_time,
+					   .spares_time = true};
 }
 
 void

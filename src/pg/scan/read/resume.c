@@ -7,6 +7,7 @@
 #include "pg/scan/read/kind.h"
 #include "pg/scan/read/narrow.h"
 #include "pg/server/host.h"
+#include "read/format/format.h"
 
 /* A task of the old plan. */
 typedef struct OldTask
@@ -115,6 +116,15 @@ drop_passed_tasks(BfScanList *list, OldTask *old, int32 n_old)
 	memcpy(list->units, kept, n * sizeof *kept);
 	list->n_units = n;
 	return true;
+}
+
+bool
+bifang_scan_may_resume(const BifangScan *s)
+{
+	const BifangFormat *format = s->options.format;
+
+	return format->lake || format->cluster ||
+		   (format->file_format != NULL && !format->file_format->is_text);
 }
 
 bool

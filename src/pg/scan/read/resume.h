@@ -12,6 +12,8 @@
 
 #include "pg/scan/read/scan.h"
 
+/* False if the rows of the table have no places, so that bifang_scan_resume() would always fail. */
+extern bool bifang_scan_may_resume(const BifangScan *s);
 /*
  * Call it after a row of the slice was handed out, and after the pushed conditions have become
  * fewer. The scan must have been given to bifang_scan_want_places(). Returns false if the row

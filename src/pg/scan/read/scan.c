@@ -279,10 +279,10 @@ bifang_scan_values_are_current(BifangScan *s)
 }
 
 void
-bifang_scan_drop_changing_conditions(BifangScan *s)
+bifang_scan_drop_changing_conditions(BifangScan *s, bool only_time)
 {
 	if (s->pred.push != NULL)
-		bifang_pushdown_drop_changing(s->pred.push);
+		bifang_pushdown_drop_changing(s->pred.push, only_time);
 }
 
 void

@@ -176,8 +176,9 @@ extern const BfScanUnit *bifang_scan_unit(const BifangScan *s);
 extern void bifang_scan_restart(BifangScan *s);
 /* False if a pushed condition has another value now than the one by which the scan skips rows. */
 extern bool bifang_scan_values_are_current(BifangScan *s);
-/* From the next restart or resumption on, no condition that can change skips rows. */
-extern void bifang_scan_drop_changing_conditions(BifangScan *s);
+/* From the next restart or resumption on, no condition that can change skips rows. For
+ * `only_time`, see bifang_pushdown_drop_changing(). */
+extern void bifang_scan_drop_changing_conditions(BifangScan *s, bool only_time);
 /* From now on it reads little more than these rows of a lake table's file or ledger, deleted or
  * not. The ranges are borrowed. */
 extern void bifang_scan_restart_at(BifangScan *s, Snapshot snapshot, int64 source, BfRangeSet rows);

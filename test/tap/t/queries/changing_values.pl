@@ -148,6 +148,9 @@ like(output_of(s/@/l/grx), qr/ERROR.*changed\ during\ the\ scan.*HINT/sx, "refus
 like_the_heap(fetched_around($_, "$lima; SET app.other = 1; SET app.n = 7; SET app.n = 5"), 'csv') for "k = $n", 'k = ANY (app_list())', q{ts < now() + interval '1 hour'};
 like_the_heap($_, 'csv') for fetched_around("k = (SELECT $n)", 'SET app.n = 7'), "DECLARE c CURSOR FOR SELECT id FROM @ WHERE k = $n ORDER BY -id; FETCH 1 c; SET app.n = 7; FETCH 2 c",
 	"DECLARE c CURSOR FOR SELECT id FROM @ WHERE k = $n; MOVE ALL c; SET app.n = 7; FETCH 2 c; SELECT 1";
+my $recent = q{ts > statement_timestamp() - interval '100 years'};
+like_the_heap(fetched_around($_, 'SELECT 1'), 'csv') for $recent, "k = $n AND $recent", q{k + 0 = (statement_timestamp() > now() + interval '1 day')::int};
+like_the_heap(fetched_around(q{k = (statement_timestamp() > now() + interval '1 s')::int}, 'SELECT pg_sleep(1)'), 'csv');
 
 note('a scan whose values stay goes on skipping rows');
 my $explained = q{LOAD 'auto_explain'; SET auto_explain.log_min_duration = 0; SET auto_explain.log_analyze = on; SET auto_explain.log_level = notice;};
@@ -158,6 +161,8 @@ for my $statement ((map { fetched_around($_, 'SET app.other = 1') . '; CLOSE c' 
 
 	unlike($scan // 'ERROR', qr/ERROR|Removed\ by\ Filter:\ \d{3}/x, $statement);
 }
+my ($csv_scan) = output_of($explained . fetched_around("k = $n AND $recent", 'SELECT 1') =~ s/@/csv/rx . '; CLOSE c') =~ /(Foreign\ Scan\ on\ csv\ .*)/sx;
+unlike($csv_scan // 'ERROR', qr/ERROR|Removed\ by\ Filter:\ \d{3}/x, 'so does a cursor on a CSV file');
 
 note('a function with the default label that sets nothing');
 $node->safe_psql('postgres', <<'SQL');
