@@ -113,6 +113,30 @@ bfi_connect_logical(BfiPlace p)
 					  unquoted(bfi_json_member(bfi_json_member(type, "parameters"), "scale")));
 }
 
+bool
+bfi_connect_has_zone(BfiPlace p)
+{
+	const void *type = bfi_type_of(p);
+	BfView name;
+
+	if (type == NULL)
+		return false;
+	name = p.document->is_avro ? view_of(((const BfAvroSchema *) type)->connect_name)
+							   : unquoted(bfi_json_member(type, "name"));
+	return is_text(name, DEBEZIUM "ZonedTimestamp") || is_text(name, DEBEZIUM "ZonedTime");
+}
+
+bool
+bfi_connect_is_float32(BfiPlace p)
+{
+	const void *type = bfi_type_of(p);
+
+	if (type == NULL)
+		return false;
+	return p.document->is_avro ? ((const BfAvroSchema *) type)->type == BF_AVRO_FLOAT
+							   : bfi_json_is_string(bfi_json_member(type, "type"), "float");
+}
+
 /* ---- the envelope ---- */
 
 typedef struct Types

@@ -245,6 +245,10 @@ extern BfStatus bfi_connect_open(BfiDocument *d, const BfJsonNode *node, const B
 extern BfiConnectType bfi_connect_logical(BfiPlace p);
 extern BfiConnectType bfi_connect_logical_of_avro(const BfAvroSchema *s);
 extern BfiConnectType bfi_connect_logical_of_json_schema(const BfJsonNode *s);
+/* Does the schema say that the source's column has a time zone, or that it is a float of 32 bits?
+ */
+extern bool bfi_connect_has_zone(BfiPlace p);
+extern bool bfi_connect_is_float32(BfiPlace p);
 /* Of Debezium's change event the row after it, or else the row before it; NULL: it is none.
  * It is an object, or a string with one, as the connector for MongoDB writes it. */
 extern const BfJsonNode *bfi_connect_changed_row(const BfJsonNode *event);
