@@ -3,7 +3,8 @@
  * internal.h.
  *
  * A number says neither its unit nor its scale. A feed's column is also meant to hold all that its
- * source's column holds, so a value that would be rounded shows that the source was altered.
+ * source's column holds, so a value that would be rounded, or lose its time zone, shows that the
+ * source was altered.
  */
 #include <math.h>
 
@@ -20,6 +21,7 @@
 #define YEAR_9999_DAY 2932532
 #define YEAR_10000_DAY 2932897
 #define MICROS_PER_DAY (BF_SECONDS_PER_DAY * INT64_C(1000000))
+#define SOURCE_TYPE_HINT "Give the column its source's type with ALTER TABLE."
 #define UNIT_HINT "Set the column option \"unit\" to 's', 'ms', 'us' or 'ns'."
 
 static BfStatus
@@ -83,6 +85,22 @@ bfi_doubt_scale(const BfiMemberColumn *c, BfError *err)
 	return bfi_misfit(c->source,
 					  "Set the connector's decimal.handling.mode to string. Or set option "
 					  "\"fixed_scales\" if the source's scales never change.",
+					  err);
+}
+
+/* ---- time zones ---- */
+
+/* Only a schema tells, because Debezium's ISO strings end with Z also if they have no zone. */
+static BfStatus
+check_zone(const BfiMemberColumn *c, BfiPlace p, const BfiScalar *s, BfKind kind, BfError *err)
+{
+	if (kind == BF_KIND_TIMESTAMPTZ || c->member->converts_offsets || !is_of_source_column(c, p) ||
+		!c->spec->is_feed || !bfi_connect_has_zone(p))
+		return BF_OK;
+	(void) doubt(c, s, "has a time zone, which the column's type lacks", NULL, err);
+	return bfi_misfit(c->source,
+					  SOURCE_TYPE_HINT " Or set option \"convert_offsets\" to store such values "
+									   "without their zone.",
 					  err);
 }
 
@@ -189,10 +207,11 @@ bfi_doubt_scalar(const BfiMemberColumn *c, BfiPlace p, const BfiScalar *s, const
 {
 	if (!bf_valid(v->validity, row))
 		return BF_OK;
-	if (!s->quoted && bfi_wants_time(f))
-		BF_TRY(check_unit(c, p, s, v, row, err));
+	if (bfi_wants_time(f))
+		BF_TRY(s->quoted ? check_zone(c, p, s, f->type.kind, err)
+						 : check_unit(c, p, s, v, row, err));
 	if (!is_rounded(c, p, s, f, v, row))
 		return BF_OK;
 	(void) doubt(c, s, "is more precise than the column's type", NULL, err);
-	return bfi_misfit(c->source, "Give the column its source's type with ALTER TABLE.", err);
+	return bfi_misfit(c->source, SOURCE_TYPE_HINT, err);
 }

@@ -430,6 +430,8 @@ bfi_time_parse(const char *text, BfKind kind, BfiTimeRules rules, int64_t *out)
 		return true;
 	if (m.zone != NULL)
 		m.zone_s = bfi_zone_offset(m.zone, days * BF_SECONDS_PER_DAY + m.micros / MICROS);
+	/* Debezium's ISO strings end with Z also if their schema says that they have no zone. */
+	m.has_zone &= rules.source != BF_KIND_DATE && rules.source != BF_KIND_TIMESTAMP;
 	rules.source = m.has_zone ? BF_KIND_TIMESTAMPTZ : BF_KIND_TIMESTAMP;
 	*out = bfi_time_convert(*out - m.zone_s * MICROS, kind, rules);
 	return true;
