@@ -255,6 +255,21 @@ source_kind(BfiPlace p)
 														 : BF_KIND_NULL;
 }
 
+/* A change event from before its column became a float8 gets the value that the cast has given the
+ * source's row. The text is only the shortest one that means this float32. */
+static void
+widen_float(const BfiMemberColumn *c, BfiPlace p, const BfiScalar *s, double *value)
+{
+	float narrow = 0;
+	BfVector v = {
+		.type = BF_TYPE(FLOAT32), .storage = BF_STORE_F32, .capacity = 1, .data.f32 = &narrow};
+
+	if (c->spec != NULL && c->spec->is_feed && c->spec->envelope != BF_ENVELOPE_NONE &&
+		bfi_connect_is_float32(p) &&
+		bfi_value_scalar(s->text, s->quoted, (BfiTimeRules){0}, NULL, &v, 0))
+		*value = (double) narrow;
+}
+
 static BfStatus
 put_leaf(const BfiMemberColumn *c, BfiPlace p, const BfField *f, BfVector *v, int32_t row,
 		 BfError *err)
@@ -281,6 +296,8 @@ put_leaf(const BfiMemberColumn *c, BfiPlace p, const BfField *f, BfVector *v, in
 	else if (f->type.kind == BF_KIND_STRING && f->doc == NULL)
 		BF_TRY(decode_text(c, p, &s.text, err));
 	BF_TRY(put_scalar(c, &s, f, v, row, err));
+	if (f->type.kind == BF_KIND_FLOAT64)
+		widen_float(c, p, &s, &v->data.f64[row]);
 	return bfi_doubt_scalar(c, p, &s, f, v, row, err);
 }
 
