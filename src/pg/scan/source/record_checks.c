@@ -38,6 +38,7 @@
 #include "pg/server/version.h"
 #include "pg/table/binding.h"
 #include "vec/fields.h"
+#include "vec/lists.h"
 
 typedef struct Column
 {
@@ -47,6 +48,7 @@ typedef struct Column
 	int index; /* in the slot */
 	bool not_null;
 	bool is_variant;	 /* in the table that is fed */
+	bool may_be_cut;	 /* it is a source's column whose type may limit a string */
 	bool needs_rollback; /* its errors can be caught only in a subtransaction */
 } Column;
 
@@ -123,16 +125,33 @@ try_work(Checker *checker, void (*work)(Checker *checker))
 	return error;
 }
 
+static bool
+has_source_table(const Checker *checker)
+{
+	return checker->spec->is_feed && checker->spec->envelope != BF_ENVELOPE_NONE;
+}
+
+static int
+errdetail_record(const Checker *checker)
+{
+	return errdetail("The record has offset %lld in \"%s\".", (long long) checker->calls.entry,
+					 bifang_shown(checker->unit));
+}
+
 /* Where the bad record ends the statement, the server's error keeps its SQLSTATE. */
 static void
 raise_for_record(const Checker *checker, const ErrorData *error)
 {
-	ereport(ERROR,
-			(errcode(error->sqlerrcode), errmsg_internal("%s", error->message),
-			 errdetail("The record has offset %lld in \"%s\".", (long long) checker->calls.entry,
-					   bifang_shown(checker->unit)),
-			 errhint("Set option \"bad_records\" of \"%s\" to 'skip' to read past bad records.",
-					 checker->table)));
+	ereport(
+		ERROR,
+		(errcode(error->sqlerrcode), errmsg_internal("%s", error->message),
+		 errdetail_record(checker),
+		 has_source_table(checker)
+			 ? errhint("If the source was altered, make the same change in the lake table. To "
+					   "lose such events, set option \"bad_records\" of \"%s\" to 'skip'.",
+					   checker->table)
+			 : errhint("Set option \"bad_records\" of \"%s\" to 'skip' to read past bad records.",
+					   checker->table)));
 }
 
 static void
@@ -187,6 +206,65 @@ try_value(Checker *checker)
 	return error;
 }
 
+static bool
+is_longer(BfView text, int32 n_characters)
+{
+	if (text.len <= (uint32) n_characters)
+		return false;
+	for (uint32 i = 0; i < text.len; i++)
+		n_characters -= (text.ptr[i] & 0xC0) != 0x80;
+	return n_characters < 0;
+}
+
+/* Has the value a string with more characters than its varchar(n) or char(n)? */
+static bool
+has_long_string(const BfVector *v, int32 row, Oid typid, int32 typmod)
+{
+	bool has = false;
+
+	if (v->validity != NULL && !bf_valid(v->validity, row))
+		return false;
+	typid = getBaseTypeAndTypmod(typid, &typmod);
+	if (v->type.kind == BF_KIND_LIST)
+	{
+		int32 end = row + 1;
+		const BfVector *items = bf_vector_innermost(v, 1, &row, &end);
+
+		if (items->type.kind != BF_KIND_LIST || type_is_array_domain(get_element_type(typid)))
+			typid = get_element_type(typid);
+		for (; row < end && !has; row++)
+			has = has_long_string(items, row, typid, typmod);
+	}
+	else if (v->type.kind == BF_KIND_STRUCT)
+	{
+		TupleDesc desc = lookup_rowtype_tupdesc_copy(typid, -1);
+
+		for (int i = 0, n = 0; i < desc->natts && n < v->n_children && !has; i++)
+			if (!TupleDescAttr(desc, i)->attisdropped)
+				has = has_long_string(&v->children[n++], row, TupleDescAttr(desc, i)->atttypid,
+									  TupleDescAttr(desc, i)->atttypmod);
+	}
+	else if ((typid == VARCHAROID || typid == BPCHAROID) && typmod >= VARHDRSZ)
+		has = is_longer(v->data.view[row], typmod - VARHDRSZ);
+	return has;
+}
+
+/* The server cuts blanks off a string that is too long. In a change event, such a string shows that
+ * the source's column is wider, so it ends the scan whatever the options say. */
+static void
+check_uncut(const Checker *checker)
+{
+	const Column *c = checker->column;
+
+	if (c->may_be_cut &&
+		has_long_string(checker->vector, checker->row, c->what.typid, c->what.typmod))
+		ereport(ERROR, (errcode(ERRCODE_STRING_DATA_RIGHT_TRUNCATION),
+						errmsg("a value of column \"%s\" is too long for type %s", c->what.column,
+							   bifang_pg_type_text(c->what.typid, c->what.typmod)),
+						errdetail_record(checker),
+						errhint("Give the column its source's type with ALTER TABLE.")));
+}
+
 /* A reason quotes no value, since the role may not have the right to all columns. */
 static void
 check_column(Checker *checker, BfError *err)
@@ -196,7 +274,10 @@ check_column(Checker *checker, BfError *err)
 	bool is_null = error != NULL && error->sqlerrcode == ERRCODE_NOT_NULL_VIOLATION;
 
 	if (error == NULL)
+	{
+		check_uncut(checker);
 		return;
+	}
 	/* The conversion may have been left halfway. */
 	bifang_out_free(c->out);
 	c->out = NULL;
@@ -420,6 +501,8 @@ add_columns(Checker *checker, const BifangScan *s, TupleDesc desc, bool whole_ro
 		c = add_column(checker, s, att, f, field);
 		c->not_null = not_null;
 		c->is_variant = is_variant;
+		c->may_be_cut = is_member && has_source_table(checker) &&
+						may_refuse(att->atttypid, att->atttypmod, true);
 		wants[field] = true;
 	}
 	checker->calls.wants = wants;
