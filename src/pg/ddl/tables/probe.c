@@ -20,6 +20,9 @@
 #include "pg/server/spi.h"
 #include "pg/server/sql.h"
 
+/* The table of the innermost bifang_each_row(). */
+static Oid being_read;
+
 static bool
 has_statistics_of_expressions(Oid relid)
 {
@@ -150,11 +153,27 @@ bifang_each_row(Oid relid, TupleDesc desc, Snapshot snap, const char *condition,
 				void *arg)
 {
 	Reading r = {MakeSingleTupleTableSlot(CreateTupleDescCopy(desc), &TTSOpsVirtual), take, arg};
+	const Oid outer = being_read;
 
 	r.row->tts_tableOid = relid;
 	PushActiveSnapshot(snap);
-	bifang_spi_each(select_sql(relid, desc, condition), take_tuple, &r);
+	being_read = relid;
+	PG_TRY();
+	{
+		bifang_spi_each(select_sql(relid, desc, condition), take_tuple, &r);
+	}
+	PG_FINALLY();
+	{
+		being_read = outer;
+	}
+	PG_END_TRY();
 	PopActiveSnapshot();
+}
+
+bool
+bifang_is_reading_each_row(Oid relid)
+{
+	return relid == being_read;
 }
 
 bool

@@ -33,6 +33,8 @@ typedef void (*BifangRowFn)(void *arg, TupleTableSlot *row);
 /* Passes the rows that meet a condition to `take`. Columns that `desc` has as dropped are NULL. */
 extern void bifang_each_row(Oid relid, TupleDesc desc, Snapshot snap, const char *condition,
 							BifangRowFn take, void *arg);
+/* True while that function reads this table. */
+extern bool bifang_is_reading_each_row(Oid relid);
 
 /*
  * True if it is certain that no data file lacks the field with this id; 0 stands for a new field.

@@ -15,6 +15,7 @@
 
 #include "pg/catalog/tables/ownership.h"
 #include "pg/ddl/options/table_options.h"
+#include "pg/ddl/tables/probe.h"
 #include "pg/dml/constraints/unchecked.h"
 #include "pg/ingest/hooks.h"
 #include "pg/server/dump_script.h"
@@ -51,10 +52,11 @@ may_get_snapshots(Oid relid)
 	return false;
 }
 
+/* ALTER TABLE may read the rows, because the rest of the snapshot may wait for its change. */
 static void
 check_table(Oid relid, Snapshot snap)
 {
-	if (!may_get_snapshots(relid))
+	if (bifang_is_reading_each_row(relid) || !may_get_snapshots(relid))
 		return;
 	bifang_foreach (const BifangOptions, feed, bifang_feeds_of(relid, true))
 	{
