@@ -5,6 +5,7 @@
 
 #include "access/transam.h"
 #include "catalog/pg_proc.h"
+#include "catalog/pg_type.h"
 #include "miscadmin.h"
 #include "parser/parsetree.h"
 #include "utils/builtins.h"
@@ -150,6 +151,7 @@ bifang_dependence_add(BifangDependence *to, BifangDependence more)
 	to->reads_settings |= more.reads_settings;
 	to->named_settings = list_concat_unique(to->named_settings, more.named_settings);
 	to->reads_unknown_settings |= more.reads_unknown_settings;
+	to->reads_session |= more.reads_session;
 	to->sets_settings |= more.sets_settings;
 	to->may_set_settings |= more.may_set_settings;
 }
@@ -162,6 +164,34 @@ of_subplan(BifangDependences *all, int plan_id)
 	d.named_settings = list_copy(d.named_settings);
 	d.subplans = bms_add_member(bms_copy(d.subplans), plan_id);
 	return d;
+}
+
+static bool
+is_time_or_any(Oid type)
+{
+	char category;
+	bool is_preferred;
+
+	get_type_category_preferred(type, &category, &is_preferred);
+	return category == TYPCATEGORY_DATETIME || category == TYPCATEGORY_TIMESPAN ||
+		   category == TYPCATEGORY_PSEUDOTYPE;
+}
+
+/* Is the function stable only because it computes with times, or prints or parses values? */
+static bool
+only_formats(Oid function)
+{
+	Oid *arguments;
+	int n;
+	bool formats;
+
+	if (function >= FirstGenbkiObjectId)
+		return false;
+	formats = is_time_or_any(get_func_signature(function, &arguments, &n));
+	for (int i = 0; i < n && !formats; i++)
+		formats = is_time_or_any(arguments[i]);
+	pfree(arguments);
+	return formats;
 }
 
 static bool
@@ -178,6 +208,7 @@ note_function(Oid function, void *arg)
 	found->reads_unknown_settings |=
 		volatility == PROVOLATILE_STABLE &&
 		(function >= FirstNormalObjectId || function == F_STATEMENT_TIMESTAMP);
+	found->reads_session |= volatility == PROVOLATILE_STABLE && !only_formats(function);
 	found->sets_settings |= function == F_SET_CONFIG;
 	found->may_set_settings |=
 		volatility == PROVOLATILE_VOLATILE && function >= FirstGenbkiObjectId;
@@ -261,6 +292,7 @@ walk(Node *node, Walk *w)
 	w->found.has_effects |= IsA(node, NextValueExpr);
 	w->found.reads_settings |= IsA(node, SQLValueFunction) &&
 							   ((const SQLValueFunction *) node)->op != SVFOP_CURRENT_TIMESTAMP;
+	w->found.reads_session |= IsA(node, SQLValueFunction) && exprType(node) == NAMEOID;
 	w->found.wants_guard |= bifang_is_often_guarded(node);
 	if (!is_immutable_concat(node))
 		(void) check_functions_in_node(node, note_function, &w->found);
@@ -293,6 +325,13 @@ of_node(BifangDependences *all, const Plan *plan)
 		actions.may_set_settings ||
 		bifang_target_may_set_settings(rt_fetch(modify->nominalRelation, all->stmt->rtable)->relid);
 	return d;
+}
+
+bool
+bifang_node_may_set_settings(BifangDependences *all, const Plan *plan)
+{
+	return bifang_plan_dependence(all, plan).may_set_settings &&
+		   of_node(all, plan).may_set_settings;
 }
 
 static BifangDependence

@@ -27,6 +27,8 @@ typedef struct BifangDependence
 	List *named_settings; /* String nodes: the constant names that current_setting() gets */
 	/* It gets another name, or a user's stable function or statement_timestamp() is called. */
 	bool reads_unknown_settings;
+	/* A stable function is called that depends on more than bifang_printing_settings. */
+	bool reads_session;
 	bool sets_settings;	   /* set_config() is called */
 	bool may_set_settings; /* a user's volatile function is called, also by a written table */
 } BifangDependence;
@@ -42,6 +44,8 @@ extern BifangDependences *bifang_dependences_new(const PlannedStmt *stmt);
  * plan does not make a plan volatile, because it runs again only for new parameters.
  */
 extern BifangDependence bifang_plan_dependence(BifangDependences *all, const Plan *plan);
+/* True if the node itself, and not only an input or an init plan of it, has may_set_settings. */
+extern bool bifang_node_may_set_settings(BifangDependences *all, const Plan *plan);
 /*
  * Returns the parameters, subplans and kinds of functions that `e` depends on. `e` is an
  * expression, a list or NULL. It may also be a query or a part of one, for which `all` is NULL.

@@ -8,7 +8,7 @@
  * The scan checks that before a row, if a setting can have changed since the last row (run.h).
  * After a change it leaves all such conditions to the executor for good, and goes on behind its
  * last row. The result is that of a heap's sequential scan. A scan on vectors needs no check,
- * because it runs only where no setting can change (vector/node/reuse.c).
+ * because vector/node/reuse.c keeps its settings from changing unnoticed.
  */
 #include "pg/query/executor/internal.h"
 

@@ -138,9 +138,17 @@ CREATE TABLE lake_sums (n bigint) USING bifang; CREATE TRIGGER t BEFORE INSERT O
 SQL
 my $days = q{SELECT sum(id) FROM @ a JOIN @ b USING (id) WHERE a.ts::date < '2026-01-20'};
 like(output_of("EXPLAIN $days" =~ s/@/l/grx), qr/Vector/x, 'the sum runs on vectors');
-like_the_heap($_) for "SELECT moved() UNION ALL $days", "$days UNION ALL SELECT moved() UNION ALL $days", "SELECT * FROM (SELECT moved() OFFSET 0) m LEFT JOIN ($days) d ON true",
+like_the_heap($_) for "SELECT moved() UNION ALL $days",
 	(map { "INSERT INTO $_ $days; TABLE $_" } qw(heap_sums lake_sums)),
 	"SELECT count(*) > 29000 FROM (SELECT id FROM @ JOIN generate_series(0, 99) g ON g = k WHERE k >= $n OFFSET 0) s, LATERAL (SELECT noted(s.id * 0) OFFSET 0) t WHERE t.noted";
+my $sum = "SELECT sum(id) FROM @ WHERE k = $n";
+like_the_heap($_) for "$sum UNION ALL SELECT noted(7)::int UNION ALL $sum", "SELECT * FROM (SELECT noted(7) OFFSET 0) m LEFT JOIN ($sum) d ON true",
+	q{SELECT count(*) FROM @ WHERE ts::date = '2026-01-02' AND (id <> 1500 OR moved() = 0)};
+for my $query ("$days UNION ALL SELECT moved() UNION ALL $days", "SELECT * FROM (SELECT moved() OFFSET 0) m LEFT JOIN ($days) d ON true", q{SELECT count(*) FROM @ JOIN moved() m ON k = m WHERE ts::date > '2026-01-02'})
+{
+	like(output_of($query =~ s/@/l/grx), qr/ERROR.*changed\ setting\ "TimeZone".*HINT/sx, "refused: $query");
+	like_the_heap("SET bifang.vector_aggregates = off; $query");
+}
 
 note('a scan that cannot find its row again');
 like(output_of(s/@/l/grx), qr/ERROR.*changed\ during\ the\ scan.*HINT/sx, "refused: $_")
@@ -167,7 +175,17 @@ unlike($csv_scan // 'ERROR', qr/ERROR|Removed\ by\ Filter:\ \d{3}/x, 'so does a 
 note('a function with the default label that sets nothing');
 $node->safe_psql('postgres', <<'SQL');
 CREATE FUNCTION ok(n int) RETURNS bool LANGUAGE plpgsql AS $$ BEGIN RETURN n > 0; END $$;
+CREATE FUNCTION tenants() RETURNS SETOF int ROWS 5 LANGUAGE plpgsql AS $$ BEGIN RETURN QUERY SELECT generate_series(1, 5); END $$;
 SQL
 unlike(output_of("EXPLAIN ANALYZE SELECT count(*) FROM l WHERE $_"), qr/ERROR|Removed\ by\ Filter:\ \d{4}/x, "skips rows: $_")
 	for 'ok(id) AND k = app_n()', q{ts < now() - (now() - '2026-01-01 05:00') AND ok(id) AND k = app_n()};
+my $lately = q{ts > now() - interval '100 years'};
+my $sums = "SELECT k, sum(id) FROM @ WHERE $lately GROUP BY k";
+for my $query ((map { "SELECT count(*) FROM @ b JOIN $_ ON b.k = g WHERE b.$lately" } 'tenants() g', '(SELECT g FROM generate_series(1, 5) g WHERE ok(g)) s', '(SELECT id AS g FROM @ WHERE id < 6 AND ok(id)) s'),
+	"SELECT * FROM ($sums) s JOIN tenants() g ON k = g ORDER BY 1", "$sums UNION ALL SELECT g, 0 FROM tenants() g ORDER BY 1, 2",
+	"SELECT * FROM (SELECT k, max(format('%s', id)) FROM @ GROUP BY k) s JOIN tenants() g ON k = g ORDER BY 1")
+{
+	like(output_of("EXPLAIN $query" =~ s/@/l/grx), qr/\A(?!.*setting\ can\ change).*Vector/sx, "on vectors: $query");
+	like_the_heap($query);
+}
 done_testing();

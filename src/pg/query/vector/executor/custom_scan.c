@@ -10,6 +10,7 @@
 #include "executor/nodeSubplan.h"
 #include "funcapi.h"
 #include "miscadmin.h"
+#include "utils/guc.h"
 #include "utils/typcache.h"
 
 #include "pg/query/vector/fragment/engine.h"
@@ -17,6 +18,7 @@
 #include "pg/server/custom.h"
 #include "pg/server/lists.h"
 #include "pg/server/roles.h"
+#include "pg/server/settings.h"
 #include "pg/server/walkers.h"
 
 typedef BifangTopNode State;
@@ -55,6 +57,14 @@ whole_row_of(BifangFragment *f, int column)
 }
 
 static void
+remember_settings(State *s)
+{
+	for (const char *const *name = bifang_printing_settings; *name != NULL; name++)
+		s->trusted = lappend(s->trusted, pstrdup(GetConfigOption(*name, false, false)));
+	s->trusts_late = bifang_reads_settings_late(s->node.substitute);
+}
+
+static void
 build_operators(State *s)
 {
 	BifangEngine *e = s->node.engine;
@@ -83,6 +93,8 @@ build_operators(State *s)
 		s->has_defaults |= s->defaults[i] != NULL;
 	}
 	e->streams = lappend(e->streams, &s->stream);
+	if (bifang_trusts_settings(s->node.substitute))
+		remember_settings(s);
 	MemoryContextSwitchTo(old);
 }
 
@@ -184,9 +196,39 @@ open_stream(State *s, BfError *err)
 			   : bf_stream_open(s->fragment->op, !plan->place.stops_early, &s->stream, err);
 }
 
+/* Returns the name of a setting that is no longer what the programs were compiled with, or NULL. */
+static const char *
+changed_setting(const State *s)
+{
+	bifang_foreach (const char, before, s->trusted)
+	{
+		const char *name = bifang_printing_settings[foreach_current_index(before)];
+
+		if (strcmp(before, GetConfigOption(name, false, false)) != 0)
+			return name;
+	}
+	return NULL;
+}
+
+static void
+check_settings(const State *s)
+{
+	const char *name = changed_setting(s);
+
+	if (name == NULL)
+		return;
+	bf_engine_halt(s->node.engine->core);
+	ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+					errmsg("a function has changed setting \"%s\" during the query", name),
+					errdetail("A part of the query runs on vectors, with the earlier value."),
+					errhint("Change the setting before the query, or in the SET clause of the "
+							"function. Or turn bifang.vector_aggregates off.")));
+}
+
 static void
 next_chunk(State *s)
 {
+	const bool is_first = s->stream == NULL;
 	BfEngine *core = s->node.engine->core;
 	const BfChunk *chunk = NULL;
 	BfError err = {0};
@@ -194,7 +236,7 @@ next_chunk(State *s)
 
 	if (s->node.engine->unbuilt != NIL)
 		build_deferred(s->node.engine);
-	status = s->stream == NULL ? open_stream(s, &err) : BF_OK;
+	status = is_first ? open_stream(s, &err) : BF_OK;
 	if (status == BF_OK)
 		status = bf_stream_next(s->stream, &chunk, &err);
 	if (status != BF_OK)
@@ -202,6 +244,8 @@ next_chunk(State *s)
 		bf_engine_halt(core);
 		bifang_report(&err);
 	}
+	if (is_first || s->trusts_late)
+		check_settings(s);
 	s->row = -1;
 	s->is_offered = false;
 	s->ended = chunk == NULL;

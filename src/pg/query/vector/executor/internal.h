@@ -34,6 +34,9 @@ struct BifangTopNode
 	bool is_offered;
 	bool ended;
 	void *taker;
+	/* The values of bifang_printing_settings when it was built, if bifang_trusts_settings(). */
+	List *trusted;
+	bool trusts_late; /* it depends on them after the first chunk of a run too */
 };
 
 /*

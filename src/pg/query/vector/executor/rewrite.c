@@ -84,13 +84,18 @@ limit_below(const Plan *plan, const BifangNodeDemands *place)
 	return bifang_expression_refusal(range_of(limit), place, false) == NULL ? limit : NULL;
 }
 
+/* Can another input or an init plan change a setting before or between the rows of one input? */
 static bool
-may_set_settings(const BifangNodeDemands *place, const Plan *plan)
+has_setter_beside(BifangDependences *all, const Plan *plan, bool is_inner)
 {
-	return bifang_plan_dependence(place->statement->dependences, plan).may_set_settings;
+	if (!bifang_plan_dependence(all, plan).may_set_settings)
+		return false;
+	return IsA(plan, Append) || IsA(plan, MergeAppend) ||
+		   bifang_plan_dependence(all, is_inner ? plan->lefttree : plan->righttree)
+			   .may_set_settings ||
+		   bifang_expression_dependence(all, plan->initPlan).may_set_settings;
 }
 
-/* One input of a node can change a setting before or between the rows of another. */
 static BifangNodeDemands
 place_below(const Plan *plan, BifangNodeDemands place, bool is_inner)
 {
@@ -107,10 +112,10 @@ place_below(const Plan *plan, BifangNodeDemands place, bool is_inner)
 	below.ordered = !IsA(plan, Sort) && !IsA(plan, Hash);
 	below.stops_early =
 		!reads_all && (place.stops_early || IsA(plan, Limit) || IsA(plan, MergeJoin) || is_inner);
-	below.settings_may_change =
-		(place.settings_may_change && !reads_all) || may_set_settings(&place, plan);
-	below.starts_late = place.starts_late || (below.settings_may_change && IsA(plan, Append)) ||
-						may_set_settings(&place, is_inner ? plan->lefttree : plan->righttree);
+	below.settings_may_change = (place.settings_may_change && !reads_all) ||
+								bifang_node_may_set_settings(place.statement->dependences, plan);
+	below.starts_late = place.starts_late || (place.settings_may_change && IsA(plan, Append));
+	below.has_setter_beside |= has_setter_beside(place.statement->dependences, plan, is_inner);
 	below.repeats =
 		keeps_its_input(plan) && bifang_may_materialize(place.statement, plan, NULL)
 			? false

@@ -58,6 +58,8 @@ typedef struct BifangNodeDemands
 	/* An ancestor or a cursor's client may change a setting between two rows of the node. */
 	bool settings_may_change;
 	bool starts_late; /* and before its first row, when its programs are compiled already */
+	/* Another input of an ancestor calls a user's volatile function, or writes with a trigger. */
+	bool has_setter_beside;
 } BifangNodeDemands;
 
 /* Must the rows come in the order that the sort of a window, of DISTINCT or of groups gives them?
@@ -219,6 +221,11 @@ extern Bitmapset *bifang_columns_with_effects(const BifangStatement *s, const Pl
  * that changes between rescans. Called after `accept`.
  */
 extern const char *bifang_effects_refusal(const BifangSubstitute *s);
+/* True if a user's function could change one of bifang_printing_settings under the node. Its run
+ * must then check that none has changed. */
+extern bool bifang_trusts_settings(const BifangSubstitute *s);
+/* Does the executor read a setting for the node after its first row? */
+extern bool bifang_reads_settings_late(const BifangSubstitute *s);
 
 /*
  * True for an Append or a MergeAppend that its vectorized parent builds as part of itself. See

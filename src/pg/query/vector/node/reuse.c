@@ -130,18 +130,53 @@ bifang_cte_outlives_settings(const BifangStatement *s, const CteScan *scan)
 			bifang_expression_dependence(s->dependences, own).reads_settings);
 }
 
-/* Programs read the settings when they are compiled, and compute their rows ahead. */
+bool
+bifang_reads_settings_late(const BifangSubstitute *s)
+{
+	return reads_settings_late(s->place.statement->dependences, bifang_replaced_node(s));
+}
+
+/* Is a user's volatile function called for the rows of one of our scans? A hashed input that reads
+ * no setting does not count, because it ends before the rows that look it up. */
+static bool
+sets_between_rows(const BifangStatement *s, Plan *plan)
+{
+	const BifangDependence d = bifang_plan_dependence(s->dependences, plan);
+
+	if (!d.may_set_settings || (IsA(plan, Hash) && !d.reads_settings) ||
+		!bifang_plan_reads_ours(plan, s->stmt->subplans))
+		return false;
+	if (IsA(plan, CteScan) || bifang_node_may_set_settings(s->dependences, plan))
+		return true;
+	bifang_foreach (Plan *, child, bifang_plan_children(plan))
+		if (sets_between_rows(s, *child))
+			return true;
+	return false;
+}
+
+bool
+bifang_trusts_settings(const BifangSubstitute *s)
+{
+	const BifangDependence d =
+		bifang_plan_dependence(s->place.statement->dependences, bifang_replaced_node(s));
+
+	return d.reads_settings && (d.may_set_settings || s->place.has_setter_beside);
+}
+
+/* Programs read the settings when they are compiled, and compute their rows ahead. A user's
+ * function often sets an application's own setting or the role, but hardly TimeZone. */
 static bool
 outlives_settings(const BifangSubstitute *s, BifangDependence d)
 {
 	const BifangStatement *statement = s->place.statement;
 
-	if (!d.reads_settings || statement->whole.sets_settings || d.may_set_settings)
+	if (!d.reads_settings || statement->whole.sets_settings)
 		return d.reads_settings;
+	if (bifang_trusts_settings(s) &&
+		(d.reads_session || sets_between_rows(statement, bifang_replaced_node(s))))
+		return true;
 	return s->place.starts_late ||
-		   (s->place.settings_may_change &&
-			(s->place.repeats ||
-			 reads_settings_late(statement->dependences, bifang_replaced_node(s))));
+		   (s->place.settings_may_change && (s->place.repeats || bifang_reads_settings_late(s)));
 }
 
 /* The executor's nodes differ in what they keep for the next run, and they read one row at a time.
