@@ -277,9 +277,10 @@ BfStatus
 bf_options_check_records(const BfTableOptions *o, BfRefusal *r)
 {
 	BF_TRY(check_encoding(o, "value",
-						  (BfValueEncoding){o->value, o->value_framing, o->value_message},
+						  (BfValueEncoding){o->value, o->value_framing, o->value_message, false},
 						  o->value_schema, r));
-	BF_TRY(check_encoding(o, "key", (BfValueEncoding){o->key, o->key_framing, o->key_message},
+	BF_TRY(check_encoding(o, "key",
+						  (BfValueEncoding){o->key, o->key_framing, o->key_message, false},
 						  o->key_schema, r));
 	return check_decoding(o, r);
 }

@@ -34,7 +34,8 @@ int
 bf_fuzz_protobuf(const uint8_t *data, size_t size)
 {
 	FuzzInput in = {data, size};
-	BfValueEncoding encoding = {BF_VALUES_PROTOBUF, (BfValueFraming) fuzz_take_below(&in, 2), NULL};
+	BfValueEncoding encoding = {BF_VALUES_PROTOBUF, (BfValueFraming) fuzz_take_below(&in, 2), NULL,
+								size % 2 == 0};
 	size_t set_bytes = (size_t) fuzz_take(&in, 2) % (in.size + 1);
 	BfView value = {data + set_bytes, (uint32_t) (in.size - set_bytes)};
 	BfArena *a = fuzz_arena(8 * BYTES_MAX);

@@ -59,7 +59,8 @@ is_listed(const BfMemberNames *m, const char *name)
 static void
 add_name(BfMemberNames *m, int32_t column, char *text, int64_t until_ms)
 {
-	m->names[m->n] = (BfMemberName){text, column, m->n - m->starts[column], until_ms};
+	m->names[m->n] = (BfMemberName){
+		.text = text, .column = column, .stage = m->n - m->starts[column], .until_ms = until_ms};
 	m->n++;
 }
 
@@ -112,7 +113,8 @@ bf_member_names_init(BfArena *a, const BfValueSpec *spec, BfMemberNames *out, Bf
 	int32_t n_items = 0;
 	char *const *items;
 
-	*out = (BfMemberNames){spec, spec->schema.n_fields + spec->n_dropped_columns};
+	*out =
+		(BfMemberNames){.spec = spec, .n_columns = spec->schema.n_fields + spec->n_dropped_columns};
 	for (int32_t column = 0; column < out->n_columns; column++)
 		n_items += list_of(out, column, &items);
 	BF_NEW(a, out->names, n_items > 0 ? n_items + out->n_columns : 1, err);

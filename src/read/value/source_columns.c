@@ -50,7 +50,7 @@ noted(const BfIngestPast *past, uint32_t id, int32_t stage)
 	for (int32_t i = 0; i < past->n_columns; i++)
 		if (past->columns[i].id == id && past->columns[i].stage == stage)
 			return past->columns[i];
-	return (BfWatchedColumn){id, stage};
+	return (BfWatchedColumn){.id = id, .stage = stage};
 }
 
 BfStatus

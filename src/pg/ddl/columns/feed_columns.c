@@ -5,7 +5,9 @@
 
 #include "access/relation.h"
 #include "access/xact.h"
+#include "catalog/pg_type.h"
 #include "nodes/nodeFuncs.h"
+#include "parser/parse_coerce.h"
 #include "rewrite/rewriteHandler.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
@@ -15,6 +17,7 @@
 #include "read/value/source_columns.h"
 #include "pg/catalog/catalog.h"
 #include "pg/catalog/feeds.h"
+#include "pg/convert/clock.h"
 #include "pg/convert/typemap.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/ddl/tables/defaults.h"
@@ -220,6 +223,58 @@ follow_new_column(const AlterTableStmt *command, Relation table, AttrNumber attn
 			bifang_add_column_option(feed->relid, in_feed, "if_absent", value);
 		CommandCounterIncrement();
 		take_name(feed->relid, in_feed, column);
+	}
+}
+
+/* Many change events do not tell whether their time has a zone, so they are read as in UTC. */
+static void
+check_zones(const BifangOptions *feed, const char *column, Oid from, Oid to)
+{
+	if ((from == TIMESTAMPTZOID || to == TIMESTAMPTZOID || to == TIMETZOID) &&
+		!(bifang_zone_is_utc(session_timezone) && bifang_zone_is_utc(bifang_options_zone(feed))))
+		ereport(ERROR,
+				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+				 errmsg("cannot convert column \"%s\" to type %s outside UTC", column,
+						format_type_be(to)),
+				 errdetail("Change events feed the table, and their times would be converted "
+						   "differently from the stored ones."),
+				 errhint("Set the session's TimeZone and option \"time_zone\" of \"%s\" to 'UTC', "
+						 "run the command again, and take another snapshot of the source.",
+						 get_rel_name(feed->relid))));
+}
+
+/* Does the cast give another value than an event's text does? It cuts the blanks of a char(n) and
+ * the digits of a float, prints a time in another style, and keeps the zone that an event has lost.
+ */
+static bool
+cast_differs_from_event(Oid from, Oid to)
+{
+	if (TypeCategory(to) == TYPCATEGORY_STRING)
+		return from != TEXTOID && from != VARCHAROID && from != INT2OID && from != INT4OID &&
+			   from != INT8OID && from != NUMERICOID && from != UUIDOID && from != BOOLOID &&
+			   !type_is_enum(from);
+	return from == TIMETZOID || (to == NUMERICOID && (from == FLOAT4OID || from == FLOAT8OID));
+}
+
+void
+bifang_feed_columns_check_cast(Oid relid, const char *column, Oid from, Oid to)
+{
+	bifang_foreach (const BifangOptions, feed, from != to ? bifang_feeds_of(relid, true) : NIL)
+	{
+		if (feed->envelope == BF_ENVELOPE_NONE)
+			continue;
+		if (cast_differs_from_event(from, to))
+			ereport(
+				ERROR,
+				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+				 errmsg("cannot convert column \"%s\" from type %s to type %s", column,
+						format_type_be(from), format_type_be(to)),
+				 errdetail("Change events feed the table, and the older ones would get other "
+						   "values than the stored rows."),
+				 errhint("Drop the feed \"%s\", change the type, create the feed again, and take "
+						 "another snapshot of the source.",
+						 get_rel_name(feed->relid))));
+		check_zones(feed, column, from, to);
 	}
 }
 

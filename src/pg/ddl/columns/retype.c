@@ -22,12 +22,11 @@
 #include "utils/snapmgr.h"
 
 #include "iceberg/table/columns.h"
-#include "pg/catalog/feeds.h"
 #include "pg/catalog/key/key.h"
-#include "pg/convert/clock.h"
 #include "pg/convert/literal.h"
 #include "pg/convert/out.h"
 #include "pg/convert/typemap.h"
+#include "pg/ddl/columns/feed_columns.h"
 #include "pg/ddl/columns/rewrite.h"
 #include "pg/ddl/tables/create.h"
 #include "pg/ddl/tables/lifecycle.h"
@@ -560,41 +559,17 @@ check_using(const AlterTableStmt *stmt, const AlterTableCmd *cmd, Oid relid, con
 					 "column, fill it by UPDATE, and drop the old one.")));
 }
 
-static bool
-has_zone(Oid typid)
-{
-	return typid == TIMESTAMPTZOID || typid == TIMETZOID;
-}
-
-/* Many change events do not tell whether their time has a zone, so they are read as in UTC. In
- * another zone, the stored rows would differ from the events that are applied later or again. */
 static void
-check_zones(const BifangNotedColumns *table, const AlterTableCmd *cmd)
+check_feeds(const BifangNotedColumns *table, const AlterTableCmd *cmd)
 {
 	const BifangNotedColumn *before = column_of(table, cmd);
 	BifangNotedColumn now;
-	Oid from, to;
 
 	if (before == NULL)
 		return;
 	now = retyped(*before, cmd);
-	from = value_type(before, &(int32){0});
-	to = value_type(&now, &(int32){0});
-	if (from == to || !(has_zone(from) || has_zone(to)))
-		return;
-	bifang_foreach (const BifangOptions, feed, bifang_feeds_of(table->relid, true))
-		if (feed->envelope != BF_ENVELOPE_NONE && !(bifang_zone_is_utc(session_timezone) &&
-													bifang_zone_is_utc(bifang_options_zone(feed))))
-			ereport(
-				ERROR,
-				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-				 errmsg("cannot convert column \"%s\" of \"%s\" to type %s outside UTC", cmd->name,
-						get_rel_name(table->relid), format_type_be(now.typid)),
-				 errdetail("Change events feed the table, and their times would be converted "
-						   "differently from the stored ones."),
-				 errhint("Set the session's TimeZone and option \"time_zone\" of \"%s\" to 'UTC', "
-						 "run the command again, and take another snapshot of the source.",
-						 get_rel_name(feed->relid))));
+	bifang_feed_columns_check_cast(table->relid, cmd->name, value_type(before, &(int32){0}),
+								   value_type(&now, &(int32){0}));
 }
 
 void
@@ -618,7 +593,7 @@ bifang_retype_begin(Node *command, const List *tables)
 		keep_dimensions(stmt, tables, cmd);
 	bifang_foreach (const BifangNotedColumns, table, tables)
 		bifang_foreach (const AlterTableCmd, cmd, cmds)
-			check_zones(table, cmd);
+			check_feeds(table, cmd);
 	bifang_foreach (BifangNotedColumns, table, tables)
 		bifang_foreach (const AlterTableCmd, cmd, cmds)
 			if (table->rewrite == NULL && needs_rewrite(table, cmd))

@@ -44,7 +44,11 @@ for my $case ([ 'timestamp', 'MicroTimestamp', $noon_us, 'timestamptz', 'ZonedTi
 	goes_on($name, rewind($name), $expected, '... also after a rewind');
 }
 
-sql('ALTER TABLE of_time ALTER c TYPE time; ' . rewind('of_time'));
+fed('casts', 1, 'id int, c char(5), f real, t timestamp, z timetz, v varchar(3)', 'id', q{, value 'json', envelope 'debezium'});
+like(sql("ALTER TABLE casts ALTER $_"), qr/^0A000: cannot convert column "\w" from type/, "older events would not get the cast's value: $_") for 'c TYPE text', 'f TYPE numeric', 't TYPE text', 'z TYPE time';
+is(sql('ALTER TABLE casts ALTER c TYPE char(9), ALTER v TYPE text, ALTER id TYPE text'), q{}, '... but they do with these');
+sql("DROP FOREIGN TABLE of_time_topic; ALTER TABLE of_time ALTER c TYPE time;
+	CREATE FOREIGN TABLE of_time_topic () INHERITS (of_time) SERVER k OPTIONS (topic 'of_time', feeds_parent 'true', value 'json', envelope 'debezium'); " . rewind('of_time'));
 goes_on('of_time', q{ALTER FOREIGN TABLE of_time_topic OPTIONS (convert_offsets 'true')}, '(1,12:00:00)(2,11:00:00)', 'an option lets older events lose their zone');
 
 fed('berlin', 1, 'id int, c timestamp', 'id', "$debezium, time_zone 'Europe/Berlin'");
