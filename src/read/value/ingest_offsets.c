@@ -19,6 +19,20 @@
 #define PARTITIONS_MAX 1000000
 #define COLUMNS_MAX 100000
 
+/* MariaDB's time is that of a statement's start, so within a partition the offsets must agree. */
+bool
+bf_event_place_follows(const BfEventPlace *a, const BfEventPlace *b)
+{
+	if (a->next_offset == 0 || b->next_offset == 0)
+		return false;
+	if (a->partition == b->partition)
+		return a->next_offset > b->next_offset && a->source_ms >= b->source_ms;
+	if (a->source_ms != b->source_ms)
+		return a->source_ms > b->source_ms;
+	return a->event_ns != b->event_ns ? a->event_ns > b->event_ns
+									  : a->partition < 0 && a->next_offset > b->next_offset;
+}
+
 static BfStatus
 append_last(BfBuffer *text, const BfIngestPast *past, BfError *err)
 {

@@ -61,6 +61,9 @@ typedef struct BfEventPlace
 	int64_t next_offset;
 } BfEventPlace;
 
+/* Are both events known, and is `a` the later one? The partition of `a` may be unknown, as -1. */
+extern bool bf_event_place_follows(const BfEventPlace *a, const BfEventPlace *b);
+
 /* The events that have a column at one of its stages (source_columns.h). */
 typedef struct BfWatchedColumn
 {

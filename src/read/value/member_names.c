@@ -6,7 +6,6 @@
 #include "base/ascii.h"
 #include "base/minmax.h"
 #include "read/value/internal.h"
-#include "read/value/source_columns.h"
 
 #define TIME_DIGITS 13
 

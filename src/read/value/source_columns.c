@@ -15,20 +15,6 @@ bf_source_column_id(const char *name, int64_t dropped_ms)
 	return (hash ^ (uint32_t) ((uint64_t) dropped_ms << 1)) | 1;
 }
 
-/* MariaDB's time is that of a statement's start, so within a partition the offsets must agree. */
-bool
-bf_event_place_follows(const BfEventPlace *a, const BfEventPlace *b)
-{
-	if (a->next_offset == 0 || b->next_offset == 0)
-		return false;
-	if (a->partition == b->partition)
-		return a->next_offset > b->next_offset && a->source_ms >= b->source_ms;
-	if (a->source_ms != b->source_ms)
-		return a->source_ms > b->source_ms;
-	return a->event_ns != b->event_ns ? a->event_ns > b->event_ns
-									  : a->partition < 0 && a->next_offset > b->next_offset;
-}
-
 /* ---- before a pass ---- */
 
 static uint32_t

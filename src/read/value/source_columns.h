@@ -18,8 +18,6 @@
 /* The id of a lake table's column in BfIngestPast. `dropped_ms` is the time of its DROP, or else 0.
  * An id is never 0, and is the same in every release. */
 extern uint32_t bf_source_column_id(const char *name, int64_t dropped_ms);
-/* Are both events known, and is `a` the later one? The partition of `a` may be unknown, as -1. */
-extern bool bf_event_place_follows(const BfEventPlace *a, const BfEventPlace *b);
 
 /* The notes of one pass over a topic. */
 typedef struct BfColumnWatch

@@ -107,7 +107,7 @@ iconv_name(const char *given)
 																	  : name;
 }
 
-/* Release 0.6 took names that iconv lacks, such as UTF-16-LE. Such a table fails when it is read. */
+/* Release 0.6 took names that iconv lacks, such as UTF-16-LE. Reading such a table fails. */
 static void
 check_encoding(const BfOption *d, const char *value)
 {
