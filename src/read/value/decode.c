@@ -461,14 +461,23 @@ advance(BfValueDecoder *d, bool *has_row, BfError *err)
 						   : bfi_source_begin(d->value, bytes_of(d, &d->spec->value), has_row, err);
 }
 
+static BfEventPlace
+place_of_record(const BfValueDecoder *d)
+{
+	const bool is_event = d->value->top != NULL && d->value->changed != NULL;
+
+	return (BfEventPlace){d->in->timestamp != NULL ? d->in->timestamp[d->record] : -1,
+						  is_event ? bfi_event_time(bfi_source_content(d->value)) : -1, -1,
+						  d->in->entry[d->record] + 1};
+}
+
 /* Compares the names of the row's members with those of the columns. The unread members of a change
  * event count only once it is known to be one. */
 static BfStatus
 survey_row(BfValueDecoder *d, BfError *err)
 {
 	if (d->spec->envelope != BF_ENVELOPE_NONE || d->survey.has_former_names)
-		bfi_survey_place(&d->survey, d->value, d->in->entry[d->record],
-						 d->in->timestamp != NULL ? d->in->timestamp[d->record] : -1);
+		bfi_survey_place(&d->survey, d->value, place_of_record(d));
 	if (d->survey.has_former_names)
 	{
 		bfi_survey_names(&d->survey, d->value);

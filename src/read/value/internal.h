@@ -382,8 +382,7 @@ typedef struct BfiSurvey
 extern BfStatus bfi_survey_init(BfArena *a, const BfValueSpec *spec, const BfValueSurvey *to,
 								BfiSurvey *s, BfError *err) BF_MUST_CHECK;
 /* Sets `place`. Its time is that of a change in its source, or else that of its record. */
-extern void
-bfi_survey_place(BfiSurvey *s, const BfiSource *value, int64_t entry, int64_t record_ms);
+extern void bfi_survey_place(BfiSurvey *s, const BfiSource *value, BfEventPlace of_record);
 /* Sets `paths` for the source's row. */
 extern void bfi_survey_names(BfiSurvey *s, const BfiSource *value);
 

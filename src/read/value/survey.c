@@ -70,18 +70,17 @@ bfi_survey_init(BfArena *a, const BfValueSpec *spec, const BfValueSurvey *to, Bf
 
 /* ExtractNewRecordState can add the source's time to the row. */
 void
-bfi_survey_place(BfiSurvey *s, const BfiSource *value, int64_t entry, int64_t record_ms)
+bfi_survey_place(BfiSurvey *s, const BfiSource *value, BfEventPlace of_record)
 {
 	const BfJsonNode *event = value->top != NULL ? bfi_source_content(value) : NULL;
 	const BfJsonNode *time = bfi_json_member(bfi_json_member(event, "source"), "ts_ms");
 	int64_t ms;
 
+	s->place = of_record;
 	time = time != NULL ? time : bfi_json_member(event, "__source_ts_ms");
-	if (time == NULL ||
-		bf_ascii_number(time->text.ptr, time->text.len, INT64_MAX, &ms) != time->text.len)
-		ms = record_ms;
-	s->place =
-		(BfEventPlace){ms, value->changed != NULL ? bfi_event_time(event) : -1, -1, entry + 1};
+	if (time != NULL &&
+		bf_ascii_number(time->text.ptr, time->text.len, INT64_MAX, &ms) == time->text.len)
+		s->place.source_ms = ms;
 }
 
 static bool
