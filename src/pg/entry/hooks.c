@@ -322,6 +322,7 @@ run_executor(QueryDesc *query, BIFANG_RUN_PARAMETERS)
 		bifang_become_again(caller);
 	if (runs_alone)
 		AtEOXact_GUC(true, level);
+	bifang_end_fetch(query);
 }
 
 static void

@@ -43,13 +43,15 @@ extern PlannedStmt *bifang_plan_subqueries(Query *q, const BifangPlanner *planne
 /* Plans any statement. A cursor gets the plan that its query has when it is typed. */
 extern PlannedStmt *bifang_plan_statement(Query *q, const BifangPlanner *planner);
 
-/* After ExecutorStart(): notes a cursor whose subqueries have become joins that read settings. */
+/* After ExecutorStart(): notes a query whose subqueries have become joins that read settings. */
 extern void bifang_watch_joined_settings(const QueryDesc *run);
 /*
  * Before ExecutorRun(): lets the run's scans compare their values again. Raises 55000 if a setting
  * of a cursor's joins has changed since its first fetch.
  */
 extern void bifang_begin_fetch(const QueryDesc *run, ScanDirection direction);
+/* After ExecutorRun(): raises 55000 if the run's own functions have changed such a setting. */
+extern void bifang_end_fetch(const QueryDesc *run);
 
 /*
  * Puts the parameters of a custom plan into the query, before it is planned. Returns a copy for

@@ -7,8 +7,8 @@
 
 static dlist_head runs = DLIST_STATIC_INIT(runs);
 
-static BifangWatchedRun *
-find_run(const EState *estate)
+BifangWatchedRun *
+bifang_run_if_watched(const EState *estate)
 {
 	dlist_iter it;
 
@@ -52,7 +52,7 @@ new_run(const EState *estate)
 BifangWatchedRun *
 bifang_run_of(const EState *estate)
 {
-	BifangWatchedRun *run = find_run(estate);
+	BifangWatchedRun *run = bifang_run_if_watched(estate);
 
 	return run != NULL ? run : new_run(estate);
 }
@@ -60,7 +60,7 @@ bifang_run_of(const EState *estate)
 BifangWatchedRun *
 bifang_run_begin_fetch(const EState *estate)
 {
-	BifangWatchedRun *run = find_run(estate);
+	BifangWatchedRun *run = bifang_run_if_watched(estate);
 
 	if (run != NULL)
 		run->fetches++;

@@ -31,6 +31,8 @@ typedef struct BifangWatchedRun
 
 /* Returns the executor's record, and makes it if there is none. */
 extern BifangWatchedRun *bifang_run_of(const EState *estate);
+/* Returns the executor's record, or NULL if there is none. */
+extern BifangWatchedRun *bifang_run_if_watched(const EState *estate);
 /* Counts a call of ExecutorRun(). Returns the executor's record, or NULL if there is none. */
 extern BifangWatchedRun *bifang_run_begin_fetch(const EState *estate);
 

@@ -3,9 +3,10 @@
  *
  * The server runs a subquery for each row, with the settings of that moment. A join computes it
  * once. Without the join, a query such as `... AND ts > now() - interval '1 day'` would read its
- * table again for each row, so a cursor keeps its joins, and fails if such a setting does change.
- * The subqueries stay as they are only if those settings are unknown, or if the statement itself
- * can change them. The planner does not know a cursor, so binding/ plans it again when it starts.
+ * table again for each row, so a query keeps its joins, and fails if a function or a cursor's
+ * client does change such a setting. The subqueries stay as they are only if those settings are
+ * unknown, or if the statement itself can change them. The planner does not know a cursor, so
+ * binding/ plans it again when it starts.
  *
  * A plan lists the settings as the columns of one more range table entry, which no node reads.
  */
@@ -134,9 +135,9 @@ bifang_joins_read_unknown_settings(const PlannedStmt *stmt)
 void
 bifang_watch_joined_settings(const QueryDesc *run)
 {
-	const List *names = bifang_starts_cursor() ? noted_settings(run->plannedstmt, KNOWN_NAME) : NIL;
+	const List *names = noted_settings(run->plannedstmt, KNOWN_NAME);
 
-	if (names != NIL)
+	if (names != NIL && (bifang_starts_cursor() || bifang_run_of(run->estate)->sets_settings))
 		bifang_run_of(run->estate)->joined_names = names;
 }
 
@@ -163,13 +164,12 @@ compare(const BifangWatchedRun *run)
 		const char *now = GetConfigOption(strVal(name), true, false);
 
 		if (before == NULL || now == NULL ? before != now : strcmp(before, now) != 0)
-			ereport(
-				ERROR,
-				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-				 errmsg("setting \"%s\" has changed between two fetches", strVal(name)),
-				 errdetail("The cursor has computed a subquery for all rows at its first fetch."),
-				 errhint("Change the setting before the first fetch, or turn bifang.subquery_joins "
-						 "off before you open the cursor.")));
+			ereport(ERROR,
+					(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+					 errmsg("setting \"%s\" has changed while a query was running", strVal(name)),
+					 errdetail("The query has computed a subquery for all rows at once."),
+					 errhint("Change the setting before the first row is read, or turn "
+							 "bifang.subquery_joins off before the query begins.")));
 	}
 }
 
@@ -183,5 +183,14 @@ bifang_begin_fetch(const QueryDesc *query, ScanDirection direction)
 	if (run->joined_values == NIL)
 		remember(run);
 	else
+		compare(run);
+}
+
+void
+bifang_end_fetch(const QueryDesc *query)
+{
+	const BifangWatchedRun *run = bifang_run_if_watched(query->estate);
+
+	if (run != NULL && run->sets_settings && run->joined_values != NIL)
 		compare(run);
 }

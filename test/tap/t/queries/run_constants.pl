@@ -182,7 +182,7 @@ my ($by_name, $by_zone, $by_function) = map { sprintf($counts, $_) } q{b.id <= c
 sub fetched_around { my ($query, $change) = @_; return "BEGIN; SET app.n = 1000; DECLARE c CURSOR FOR $query; MOVE 3 c; $change; FETCH 2 c"; }
 my $outer_function = sprintf($counts, 'true') =~ s/id\ <=\ 300/id % 100000 <= app_n()/rx;
 my $beside_function = fetched_around($outer_function, 'SET app.n = 5000');
-like(output_of(s/@/l/grx), qr/ERROR.*changed\ between\ two\ fetches/x, "refused: $_")
+like(output_of(s/@/l/grx), qr/ERROR.*changed\ while\ a\ query/x, "refused: $_")
 	for fetched_around($by_name, 'SET app.n = 5000'), fetched_around($by_zone, q{SET timezone = 'America/Lima'}), "SET app.n = 1000; SELECT looped(\$\$$by_name\$\$)",
 	fetched_around(sprintf($counts, 'b.k < length(current_user)'), 'SET ROLE pg_read_all_data'),
 	fetched_around(q{SELECT id, n FROM @ a, LATERAL (SELECT count(*) AS n FROM @ b WHERE b.k = a.k AND b.ts::date = '2026-01-01') s}, q{SET timezone = 'America/Lima'});
@@ -194,6 +194,8 @@ like_the_heap($_) for fetched_around($by_function, 'SET app.n = 5000'), "SET app
 	'SET app.n = 1; ' . $by_name =~ s/id,/set_config('app.n', (id * 50)::text, true),/rx,
 	"BEGIN; SET app.n = 1; INSERT INTO by_row $by_name; SELECT sum(before::int) FROM by_row";
 unlike(plan_of($_, 'BEGIN; SET app.n = 1000;'), qr/SubPlan|ERROR/x, "still a join: $_") for $by_function, map { "DECLARE c CURSOR FOR $_" } $by_name, $by_zone, $outer_function;
+like(output_of(q{BEGIN; CREATE FUNCTION to_lima() RETURNS text LANGUAGE plpgsql AS 'BEGIN RETURN set_config(''timezone'', ''America/Lima'', true); END';}
+	. $by_zone =~ s/id,/to_lima(),/rx =~ s/@/l/grx), qr/setting\ "TimeZone"\ has\ changed/ix, "a function of the select list does not change a joined subquery's zone unnoticed");
 unlike(output_of("BEGIN; LOAD 'auto_explain'; SET auto_explain.log_min_duration = 0; SET auto_explain.log_analyze = on; $days; CLOSE c"), qr/ERROR|closed/x, 'a cursor need not be fetched');
 is(output_of(<<'SQL'), "c\n20000", 'the role that opens a cursor needs the privileges on its functions');
 BEGIN; CREATE FUNCTION private(int) RETURNS int STABLE LANGUAGE plpgsql AS 'BEGIN RETURN 1; END'; REVOKE ALL ON FUNCTION private FROM PUBLIC;
