@@ -84,8 +84,8 @@ TEST(stored_ingest_offsets)
 										  "all 1/a schemas@1:2",
 										  "all keys@2:1 keys@1:1 1/a",
 										  "all keys@0:-1 1/a",
-										  "all columns@0:1:2:0:4:1:2:0:4:0:0:0:0 1/a",
-										  "all columns@0:1:2:0:4:1:2:0:4:0:0:0:-1:7 1/a",
+										  "all columns@0:1:0:2:0:4:1:0:2:0:4:0:0:0:0:0 1/a",
+										  "all columns@0:1:0:2:0:4:1:0:2:0:4:0:0:0:0:-1:7 1/a",
 										  "all keys@1000000:1 1/a",
 										  "all 99999999999999999999/a"};
 	BfIngestOffsets o;
@@ -93,8 +93,8 @@ TEST(stored_ingest_offsets)
 	REQUIRE_OK(
 		bf_ingest_offsets_parse(test_arena(),
 								"some truncated@1:2:-3:4 snapshot@1:3:3:2:0 accepted@1 "
-								"columns@0:1:-1:0:4:2:-1:1:9:0:0:0:0:7:4000000001:9 "
-								"columns@0:0:0:0:0:0:0:0:0:2:-1:1:9:11 keys@0:1 keys@1:2 "
+								"columns@0:1:0:-1:0:4:2:0:-1:1:9:0:0:0:0:0:7:4000000001:9 "
+								"columns@0:0:0:0:0:0:0:0:0:0:0:2:0:-1:1:9:11 keys@0:1 keys@1:2 "
 								"keys@2:0:4000000000 keys@3:1 keys@9:5 schemas@7:-1 10/w/x 0/",
 								&o, &test_err));
 	EXPECT(!o.all && o.n == 2 && o.offsets[0] == 10 && strcmp(o.witnesses[0], "w/x") == 0);

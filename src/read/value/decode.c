@@ -395,7 +395,8 @@ put_change(BfValueDecoder *d, int32_t row, BfError *err)
 	size_t size = sizeof(BfEvent) + (size_t) d->survey.names.n_columns;
 	BfEvent change = {.entry = d->in->entry[d->record],
 					  .order = {-1, -1, -1},
-					  .source_ms = d->survey.place.source_ms};
+					  .source_ms = d->survey.place.source_ms,
+					  .position = d->survey.place.position};
 	uint8_t *bytes;
 
 	if (d->in->timestamp != NULL)
@@ -466,7 +467,7 @@ place_of_record(const BfValueDecoder *d)
 {
 	const bool is_event = d->value->top != NULL && d->value->changed != NULL;
 
-	return (BfEventPlace){d->in->timestamp != NULL ? d->in->timestamp[d->record] : -1,
+	return (BfEventPlace){d->in->timestamp != NULL ? d->in->timestamp[d->record] : -1, -1,
 						  is_event ? bfi_event_time(bfi_source_content(d->value)) : -1, -1,
 						  d->in->entry[d->record] + 1};
 }

@@ -103,6 +103,7 @@ typedef struct BfEvent
 	BfEventHalf half;
 	BfEventSnapshot snapshot;
 	int64_t source_ms; /* the change's time in its source, or else the record's timestamp */
+	int64_t position;  /* in the source's log; -1: unknown */
 } BfEvent;
 
 /*

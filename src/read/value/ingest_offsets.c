@@ -25,10 +25,14 @@ bf_event_place_follows(const BfEventPlace *a, const BfEventPlace *b)
 {
 	if (a->next_offset == 0 || b->next_offset == 0)
 		return false;
-	if (a->partition == b->partition)
-		return a->next_offset > b->next_offset && a->source_ms >= b->source_ms;
+	if (a->partition == b->partition && a->next_offset <= b->next_offset)
+		return false;
 	if (a->source_ms != b->source_ms)
 		return a->source_ms > b->source_ms;
+	if (a->position != b->position && a->position >= 0 && b->position >= 0)
+		return a->position > b->position;
+	if (a->partition == b->partition)
+		return true;
 	return a->event_ns != b->event_ns ? a->event_ns > b->event_ns
 									  : a->partition < 0 && a->next_offset > b->next_offset;
 }
@@ -50,9 +54,9 @@ append_last(BfBuffer *text, const BfIngestPast *past, BfError *err)
 static BfStatus
 append_place(BfBuffer *text, const BfEventPlace *p, BfError *err)
 {
-	return bf_buffer_printf(text, err, ":%lld:%lld:%lld:%lld", (long long) p->source_ms,
-							(long long) p->event_ns, (long long) p->partition,
-							(long long) p->next_offset);
+	return bf_buffer_printf(text, err, ":%lld:%lld:%lld:%lld:%lld", (long long) p->source_ms,
+							(long long) p->position, (long long) p->event_ns,
+							(long long) p->partition, (long long) p->next_offset);
 }
 
 static bool
@@ -199,6 +203,7 @@ static void
 read_place(const char **numbers, BfEventPlace *p)
 {
 	p->source_ms = next_number(numbers);
+	p->position = next_number(numbers);
 	p->event_ns = next_number(numbers);
 	p->partition = next_number(numbers);
 	p->next_offset = next_number(numbers);

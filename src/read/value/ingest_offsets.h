@@ -11,7 +11,7 @@
  *   snapshot@<oldest>:<first>:<row>:<end>:<change>         the times of BfIngestSnapshot
  *   accepted@<first>                                       the snapshot that may lack its end
  *   columns@<stage>:<first>:<last>:<gap>:<id>:<id>...      BfWatchedColumns that differ only in
- *                                                          their ids; a place is four numbers
+ *                                                          their ids; a place is five numbers
  *   keys@<partition>:<excess>:<hash>:<hash>...             for each partition with doubted keys
  *   last@<letters>                                         each partition's BfEventLast, or -
  *   expired@<time>:<rule>                                  what the table's retention has deleted
@@ -56,6 +56,7 @@ bf_ingest_snapshot_is_open(const BfIngestSnapshot *s)
 typedef struct BfEventPlace
 {
 	int64_t source_ms;
+	int64_t position; /* in the source's log; -1: unknown */
 	int64_t event_ns;
 	int64_t partition;
 	int64_t next_offset;

@@ -371,8 +371,9 @@ typedef struct BfiSurvey
 	BfiPath *own;			 /* the path that the column declares */
 	BfiPath *paths;			 /* that one, or the former name that the row has */
 	bool has_former_names;
-	BfEventPlace place; /* of the row, if it is a change event or there are former names */
-	bool reads_all;		/* a column has the whole row */
+	BfEventPlace place;	  /* of the row, if it is a change event or there are former names */
+	bool has_source_time; /* that place has */
+	bool reads_all;		  /* a column has the whole row */
 	uint64_t shapes[BFI_SURVEY_SHAPES];
 	uint64_t shape;	 /* of the last row: a hash of its members' names and their meanings */
 	uint8_t *states; /* BfEventMember, for rows of `states_shape` */

@@ -157,8 +157,8 @@ owner_of(const BfMemberNames *m, const BfMemberName *first)
 	return first;
 }
 
-static bool
-is_always_sent(const BfMemberNames *m, int32_t column)
+bool
+bf_member_names_is_always_sent(const BfMemberNames *m, int32_t column)
 {
 	return m->spec->has_whole_rows &&
 		   (is_dropped(m, column) || !m->spec->members[column].may_be_absent);
@@ -170,12 +170,14 @@ apply_rules(BfMemberNames *m, const BfMemberName *name)
 {
 	const BfMemberName *owner =
 		name->is_in_row && name->previous == NULL ? owner_of(m, name) : NULL;
-	bool has_moved = owner != NULL && advance(m, owner->column, owner->stage);
+	const BfMemberName *held = owner != NULL ? bf_member_names_held(m, owner->column) : NULL;
+	const bool stays = held != NULL && held->next == NULL && m->spec->envelope == BF_ENVELOPE_NONE;
+	bool has_moved = owner != NULL && !stays && advance(m, owner->column, owner->stage);
 
 	if (name->previous != NULL && m->stages[name->column] >= name->stage)
 		has_moved |= advance(m, name->previous->column, name->previous->stage + 1);
 	if (!name->is_in_row && m->stages[name->column] == name->stage &&
-		is_always_sent(m, name->column))
+		bf_member_names_is_always_sent(m, name->column))
 		has_moved |= advance(m, name->column, name->stage + 1);
 	return has_moved;
 }
@@ -184,6 +186,7 @@ typedef enum Attempt
 {
 	WITH_ALL_RULES,
 	WITHOUT_TIMES,
+	WITHOUT_TIES, /* of rule 4, only a later time in the source counts */
 	WITHOUT_ORDER
 } Attempt;
 
@@ -198,8 +201,9 @@ begin_stages(BfMemberNames *m, const BfEventPlace *at, Attempt attempt)
 
 		m->stages[column] = BF_STAGE_UNBORN;
 		for (int32_t stage = 0; known != NULL && stage <= last; stage++)
-			if ((attempt < WITHOUT_ORDER || (is_dropped(m, column) && stage == last)) &&
-				bf_event_place_follows(at, &known[stage].first))
+			if (bf_event_place_follows(at, &known[stage].first) &&
+				(attempt < WITHOUT_TIES || (is_dropped(m, column) && stage == last) ||
+				 (attempt == WITHOUT_TIES && at->source_ms > known[stage].first.source_ms)))
 				m->stages[column] = stage;
 	}
 	for (const BfMemberName *name = m->names; name < m->names + m->n; name++)
@@ -222,18 +226,24 @@ try_to_choose(BfMemberNames *m, const BfEventPlace *at, Attempt attempt)
 			has_moved |= apply_rules(m, name);
 	}
 	for (const BfMemberName *name = m->names; name < m->names + m->n; name++)
-		if (name->is_in_row && name->previous == NULL && owner_of(m, name) == NULL)
+	{
+		const BfMemberName *owner = owner_of(m, name);
+
+		if (name->is_in_row && name->previous == NULL &&
+			(owner == NULL || bf_member_names_held(m, owner->column) != owner))
 			return false;
+	}
 	return true;
 }
 
 void
-bf_member_names_choose(BfMemberNames *m, const BfJsonNode *row, const BfEventPlace *at)
+bf_member_names_choose(BfMemberNames *m, const BfJsonNode *row, const BfEventPlace *at,
+					   bool has_source_time)
 {
 	for (BfMemberName *name = m->names; name < m->names + m->n; name++)
 		name->is_in_row = bfi_json_member(row, name->text) != NULL;
 	if (!try_to_choose(m, at, WITH_ALL_RULES) && !try_to_choose(m, at, WITHOUT_TIMES) &&
-		!try_to_choose(m, at, WITHOUT_ORDER))
+		!try_to_choose(m, at, has_source_time ? WITHOUT_TIES : WITHOUT_ORDER))
 		(void) try_to_choose(m, at, WITH_ALL_RULES);
 }
 

@@ -13,8 +13,11 @@
  *   5. After the time that is listed behind a name, its column has lost it.
  *
  * A lake table can be altered before its source, and a connector can send old events again. So a
- * row that breaks rule 1 is tried without rule 5, and then without rule 4. That never gives a
- * member back to a column that is gone.
+ * row that breaks rule 1 is tried without rule 5, and then without rule 4, unless its source's
+ * time shows that it is no old one. That never gives a member back to a column that is gone.
+ *
+ * A plain record can have a column's former name and its new one. The column then keeps the former
+ * name, because the new one may be that of a dropped column.
  */
 #ifndef BF_READ_VALUE_MEMBER_NAMES_H
 #define BF_READ_VALUE_MEMBER_NAMES_H
@@ -54,8 +57,11 @@ typedef struct BfMemberNames
 extern BfStatus bf_member_names_init(BfArena *a, const BfValueSpec *spec, BfMemberNames *out,
 									 BfError *err) BF_MUST_CHECK;
 extern int32_t bf_member_names_last_stage(const BfMemberNames *m, int32_t column);
+/* Does rule 3 hold for the column? */
+extern bool bf_member_names_is_always_sent(const BfMemberNames *m, int32_t column);
 /* Sets `stages` for the row, which may be NULL. */
-extern void bf_member_names_choose(BfMemberNames *m, const BfJsonNode *row, const BfEventPlace *at);
+extern void bf_member_names_choose(BfMemberNames *m, const BfJsonNode *row, const BfEventPlace *at,
+								   bool has_source_time);
 /* After that call. Returns the name under which the row has the column, or NULL. */
 extern const BfMemberName *bf_member_names_held(const BfMemberNames *m, int32_t column);
 /* After that call. Does the row have the column's own name, but for another column? */

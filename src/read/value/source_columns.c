@@ -39,6 +39,15 @@ noted(const BfIngestPast *past, uint32_t id, int32_t stage)
 	return (BfWatchedColumn){.id = id, .stage = stage};
 }
 
+/* The event that shows a drop may have been ingested before any that has the column. */
+static void
+end_at_gap(const BfWatchedColumn *c, BfWatchedColumn *gone)
+{
+	if (bf_event_place_follows(&c->gap, &c->first) &&
+		!bf_event_place_follows(&c->gap, &gone->first))
+		gone->first = c->gap;
+}
+
 BfStatus
 bf_column_watch_begin(BfArena *a, BfValueSpec *spec, const BfIngestPast *past, BfColumnWatch *out,
 					  BfError *err)
@@ -62,8 +71,11 @@ bf_column_watch_begin(BfArena *a, BfValueSpec *spec, const BfIngestPast *past, B
 		out->columns[f] = &out->notes[out->n_notes];
 		known[f] = &copies[out->n_notes];
 		for (int32_t stage = 0; stage <= bf_member_names_last_stage(m, f); stage++, out->n_notes++)
-			out->notes[out->n_notes] = copies[out->n_notes] = noted(past, id, stage);
+			out->notes[out->n_notes] = noted(past, id, stage);
+		if (f >= spec->schema.n_fields)
+			end_at_gap(out->columns[f], &out->notes[out->n_notes - 1]);
 	}
+	memcpy(copies, out->notes, (size_t) out->n_notes * sizeof *copies);
 	spec->known = known;
 	return BF_OK;
 }
@@ -167,7 +179,7 @@ BfStatus
 bf_column_watch_note(BfColumnWatch *w, int32_t partition, const BfEvent *change,
 					 const uint8_t *states, BfError *err)
 {
-	const BfEventPlace at = {change->source_ms, change->order.event_ns, partition,
+	const BfEventPlace at = {change->source_ms, change->position, change->order.event_ns, partition,
 							 change->entry + 1};
 	const BfValueSpec *spec = w->names.spec;
 
@@ -182,11 +194,11 @@ bf_column_watch_note(BfColumnWatch *w, int32_t partition, const BfEvent *change,
 			note_beginning(w, &c[stage], &at);
 		if ((states[f] & BF_MEMBER_PRESENT) != 0)
 			note_presence(w, f, stage, &at, (states[f] & BF_MEMBER_LOST_NAME) != 0);
-		if (f >= spec->schema.n_fields || spec->members[f].may_be_absent || spec->only_surveys)
+		if (!bf_member_names_is_always_sent(&w->names, f) || spec->only_surveys)
 			continue;
 		if ((states[f] & BF_MEMBER_ABSENT) != 0 && !bf_event_place_follows(&c->gap, &at))
 			c->gap = at;
-		if (bf_event_place_follows(&c->gap, &c->first))
+		if (f < spec->schema.n_fields && bf_event_place_follows(&c->gap, &c->first))
 			return refuse_drop(w, f, err);
 	}
 	return BF_OK;

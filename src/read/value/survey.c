@@ -21,10 +21,9 @@
 #define UNREAD_HINT                                                                                \
 	"Add or rename the columns of the lake table as in its source, or list the members in option " \
 	"\"ignored_members\"."
-#define LATE_DROP_HINT                                                                           \
-	"Add or rename the columns of the lake table as in its source. If the source has dropped a " \
-	"column later than the lake table, put the time of that DROP behind its name in option "     \
-	"\"dropped_columns\"."
+#define LATE_DROP_HINT                                                                            \
+	UNREAD_HINT " If the source has dropped a column later than the lake table, put the time of " \
+				"that DROP behind its name in option \"dropped_columns\" instead."
 
 static bool
 is_named(const char *name, BfView member)
@@ -68,18 +67,35 @@ bfi_survey_init(BfArena *a, const BfValueSpec *spec, const BfValueSurvey *to, Bf
 	return BF_OK;
 }
 
-/* ExtractNewRecordState can add the source's time to the row. */
+/* Returns the first of the two members that is a number, or -1. */
+static int64_t
+number_in(const BfJsonNode *first, const BfJsonNode *second)
+{
+	const BfJsonNode *n = first != NULL && first->kind == BF_JSON_NUMBER ? first : second;
+	int64_t value;
+
+	return n != NULL && bf_ascii_number(n->text.ptr, n->text.len, INT64_MAX, &value) == n->text.len
+			   ? value
+			   : -1;
+}
+
+/* A snapshot's row has no time in its source's log, so that of the connector counts.
+ * ExtractNewRecordState can add the source's time to the row. */
 void
 bfi_survey_place(BfiSurvey *s, const BfiSource *value, BfEventPlace of_record)
 {
 	const BfJsonNode *event = value->top != NULL ? bfi_source_content(value) : NULL;
-	const BfJsonNode *time = bfi_json_member(bfi_json_member(event, "source"), "ts_ms");
-	int64_t ms;
+	const BfJsonNode *source = bfi_json_member(event, "source");
+	const bool is_of_snapshot =
+		value->changed != NULL && bfi_json_is_string(bfi_json_member(event, "op"), "r");
+	const int64_t ms =
+		number_in(bfi_json_member(event, is_of_snapshot ? "ts_ms" : "__source_ts_ms"),
+				  bfi_json_member(source, "ts_ms"));
 
 	s->place = of_record;
-	time = time != NULL ? time : bfi_json_member(event, "__source_ts_ms");
-	if (time != NULL &&
-		bf_ascii_number(time->text.ptr, time->text.len, INT64_MAX, &ms) == time->text.len)
+	s->place.position = number_in(bfi_json_member(source, "lsn"), bfi_json_member(source, "pos"));
+	s->has_source_time = ms >= 0;
+	if (s->has_source_time)
 		s->place.source_ms = ms;
 }
 
@@ -140,7 +156,7 @@ bfi_member_of_row(const BfiSource *value, BfiPlace p)
 void
 bfi_survey_names(BfiSurvey *s, const BfiSource *value)
 {
-	bf_member_names_choose(&s->names, row_of(value), &s->place);
+	bf_member_names_choose(&s->names, row_of(value), &s->place, s->has_source_time);
 	for (int32_t f = 0; f < s->names.n_columns; f++)
 	{
 		const BfMemberName *name = bf_member_names_held(&s->names, f);
@@ -236,7 +252,7 @@ state_of(const BfiSurvey *s, const BfJsonNode *row, int32_t f)
 		return (uint8_t) (BF_MEMBER_PRESENT | stage |
 						  (held->until_ms < BF_NO_TIME ? BF_MEMBER_LOST_NAME : 0));
 	if (f >= s->spec->schema.n_fields)
-		return (uint8_t) stage;
+		return (uint8_t) (BF_MEMBER_ABSENT | stage);
 	return name != NULL && !bfi_survey_is_taken(s, f) &&
 				   (bfi_json_member(row, name) != NULL ||
 					(s->own[f].name != NULL && bfi_json_member(row, s->own[f].name) != NULL))

@@ -145,6 +145,34 @@ rename_in_mark(const BifangOptions *feed, const char *column, const char *new_na
 	CommandCounterIncrement();
 }
 
+/* In later events, the names are those of new columns. */
+static void
+list_as_dropped(Oid feed, const char *column, int64 dropped_ms)
+{
+	const char *others = bifang_table_option(feed, "dropped_columns");
+	const AttrNumber attnum = get_attnum(feed, column);
+	BifangColumnOptions o = {0};
+	const char *names;
+
+	if (attnum > 0)
+		bifang_column_options_get(feed, attnum, &o);
+	names = list_with_time(list_with(column, o.former_names), NULL, dropped_ms);
+	bifang_set_table_option(feed, "dropped_columns",
+							others != NULL ? psprintf("%s; %s", names, others) : names);
+}
+
+/* A member that the feed leaves out is a column of the source too, which is dropped by now. */
+static void
+take_ignored_name(const BifangOptions *feed, const char *name)
+{
+	if (feed->envelope == BF_ENVELOPE_NONE || feed->ignored_members == NULL)
+		return;
+	bifang_foreach (const char, ignored, bifang_spelled_names(feed->ignored_members))
+		if (strcmp(ignored, name) == 0)
+			list_as_dropped(feed->relid, name, now_ms());
+	CommandCounterIncrement();
+}
+
 void
 bifang_feed_columns_rename(Oid relid, const char *column)
 {
@@ -159,6 +187,7 @@ bifang_feed_columns_take_name(Oid relid, const char *column, const char *new_nam
 	bifang_foreach (const BifangOptions, feed, bifang_feeds_of(relid, true))
 	{
 		take_name(feed->relid, get_attnum(feed->relid, column), new_name);
+		take_ignored_name(feed, new_name);
 		rename_in_mark(feed, column, new_name, 0);
 	}
 }
@@ -276,22 +305,6 @@ bifang_feed_columns_check_cast(Oid relid, const char *column, Oid from, Oid to)
 						 get_rel_name(feed->relid))));
 		check_zones(feed, column, from, to);
 	}
-}
-
-/* In later events, the names are those of new columns. */
-static void
-list_as_dropped(Oid feed, const char *column, int64 dropped_ms)
-{
-	const char *others = bifang_table_option(feed, "dropped_columns");
-	const AttrNumber attnum = get_attnum(feed, column);
-	BifangColumnOptions o = {0};
-	const char *names;
-
-	if (attnum > 0)
-		bifang_column_options_get(feed, attnum, &o);
-	names = list_with_time(list_with(column, o.former_names), NULL, dropped_ms);
-	bifang_set_table_option(feed, "dropped_columns",
-							others != NULL ? psprintf("%s; %s", names, others) : names);
 }
 
 void

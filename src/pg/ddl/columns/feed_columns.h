@@ -25,7 +25,8 @@ extern void bifang_feed_columns_take_name(Oid relid, const char *column, const c
  * column whose values the records cannot have. */
 extern void bifang_feed_columns_follow(const AlterTableStmt *command, Oid relid, int n_before);
 /* Refuses a change of type after which older change events would be read differently from the cast.
- * The types are those of the values, without domains and arrays. */
+ * The types are those of the values, without domains, and those of the elements between two arrays.
+ */
 extern void bifang_feed_columns_check_cast(Oid relid, const char *column, Oid from, Oid to);
 /* Before that column of the table is dropped. */
 extern void bifang_feed_columns_drop(Oid relid, const char *column);

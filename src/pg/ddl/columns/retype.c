@@ -564,11 +564,15 @@ check_feeds(const BifangNotedColumns *table, const AlterTableCmd *cmd)
 {
 	const BifangNotedColumn *before = column_of(table, cmd);
 	BifangNotedColumn now;
+	bool stays_array;
 
 	if (before == NULL)
 		return;
 	now = retyped(*before, cmd);
-	bifang_feed_columns_check_cast(table->relid, cmd->name, value_type(before, &(int32){0}),
+	stays_array = type_is_array(getBaseType(now.typid));
+	bifang_feed_columns_check_cast(table->relid, cmd->name,
+								   stays_array ? value_type(before, &(int32){0})
+											   : getBaseType(before->typid),
 								   value_type(&now, &(int32){0}));
 }
 

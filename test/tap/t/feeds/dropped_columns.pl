@@ -87,6 +87,12 @@ sql('ALTER TABLE ahead DROP v; ALTER TABLE ahead ADD v text');
 stops('ahead', [ $ahead[1] ], qr/member v at offset 0 was stored in a column that no longer.*HINT: .*seek_feed/s, '... which stops the feed');
 goes_on('ahead', q{SELECT FROM bifang.seek_feed('ahead_topic', 0)}, '(1,)(2,)(3,new)', '... until it is rewound');
 
+fed('behind', 3, 'id int, v text', 'id', $debezium);
+my @behind = changes('"id": 1, "v": "old"', '"id": 2', '"id": 3, "v": "new"');
+becomes('behind', [ $behind[1] ], '(2,)', 'the event that shows a drop overtakes the others');
+send_to('behind', @behind[ 0, 2 ]);
+goes_on('behind', 'ALTER TABLE behind DROP v; ALTER TABLE behind ADD v text', '(1,)(2,)(3,new)', '... and still counts');
+
 $n_partitions = 1;
 fed('required', 1, 'id int, v text NOT NULL', 'id', "$debezium, bad_records 'skip'");
 stops('required', [ changes('"id": 1, "v": "a"', '"id": 2') ], qr/v: .*no member.*HINT: +If the source has dropped/s, 'a NOT NULL column is told to go too, and nothing is skipped');
@@ -105,6 +111,25 @@ fed('resent', 1, 'id int, v text', 'id', $debezium);
 becomes('resent', [ map { [ undef, qq({"id": $_}) ] } '1, "__source_ts_ms": 1', '2, "v": "a", "__source_ts_ms": 2', '1, "__source_ts_ms": 1' ], '(1,)(2,a)',
 	"flattened events can have their source's time");
 becomes('resent', [ [ undef, '{"id": 2, "v": "b", "__source_ts_ms": 0}' ] ], '(1,)(2,b)', '... which need not ascend');
+
+fed('former', 1, 'id int, v text', 'id', $debezium);
+send_to('former', changes('"id": 1, "v": "a"', '"id": 2, "v_old": "b"'));
+goes_on('former', 'ALTER TABLE former RENAME v TO v_old', '(1,a)(2,b)', 'a renamed column');
+stops('former', [ changes('"id": 3, "v": "new"') ], qr/no column reads: v/, "... does not take a later event's member of its former name");
+
+fed('tied', 1, 'id int, v text', 'id', $debezium);
+my @tied = map { [ undef, qq({"op": "u", "after": {$_->[0]}, "source": {"ts_ms": 1000, "pos": $_->[1]}}) ] } [ '"id": 1', 10 ], [ '"id": 2, "v": "a"', 20 ];
+becomes('tied', [ @tied, @tied ], '(1,)(2,a)', 'events of one second are sent again');
+
+fed('secret', 1, 'id int, w text', 'id', "$debezium, ignored_members 'v', snapshots 'replace'");
+send_to('secret', changes('"id": 1, "v": "secret", "w": "a"', '"id": 2, "v": "b"'));
+goes_on('secret', 'ALTER TABLE secret RENAME w TO v', '(1,a)(2,b)', 'a column takes the name of an ignored member');
+becomes('secret', [ [ undef, qq({"op": "r", "after": {"id": 3, "v": "c"}, "source": {"ts_ms": 0, "snapshot": "last"}, "ts_ms": @{[ ++$clock ]}}) ] ], '(3,c)',
+	"... also in a snapshot without its source's time");
+
+fed('records', 1, 'id int, v text, w text', undef, q{, value 'json'});
+send_to('records', map { [ undef, $_ ] } '{"id": 1, "v": "old", "w": "a"}', '{"id": 2, "v": "b"}');
+goes_on('records', 'ALTER TABLE records DROP v; ALTER TABLE records RENAME w TO v', '(1,a)(2,b)', "a plain record's column does not turn to a dropped one");
 
 fed('source', 1, 'id int, source text', 'id', $debezium);
 stops('source', [ changes('"id": 1, "source": "a"', '"id": 2') ], qr/lacks the member source/, "a column does not turn to the event's own member");

@@ -51,12 +51,24 @@ sub insert_row
 
 sub run { my ($s, $sql) = @_; push @{ $s->{log} }, $sql; sleep 0.002; return sql($sql); }
 
+sub follow
+{
+	my ($s, $eagerness, @statements) = @_;
+
+	for my $statement (@statements)
+	{
+		run($s, "ALTER TABLE $s->{name} $statement");
+		run($s, "SELECT bifang.ingest('$s->{name}', @{[ pick(1, 2, 100) ]})") if rand() < $eagerness;
+	}
+	return;
+}
+
 sub try_history
 {
 	my ($number) = @_;
 	my $t = "h$number";
 	my $s = { name => $t, partitions => pick(1, 3), columns => [ [ 'a', 1 ], [ 'b', 2 ] ], n_columns => 2, rows => [], log => [] };
-	my $eagerness = pick(0, 0.3, 1);
+	my $eagerness = pick(0, 0.3, 0.6, 1);
 	my @waiting;
 
 	fed($t, $s->{partitions}, 'id int, a text, b text', 'id', q{, value 'json', envelope 'debezium'});
@@ -66,9 +78,9 @@ sub try_history
 		run($s, "SELECT bifang.ingest('$t', @{[ pick(1, 100) ]})") if rand() < $eagerness;
 		push @waiting, migrate($s);
 		insert_row($s);
-		run($s, "ALTER TABLE $t $_") for rand() < $eagerness ? splice @waiting : ();
+		follow($s, $eagerness, splice @waiting, 0, 1 + rand 3) if rand() < $eagerness;
 	}
-	run($s, "ALTER TABLE $t $_") for @waiting;
+	follow($s, $eagerness, @waiting);
 	run($s, "SELECT bifang.seek_feed('${t}_topic', 0)") if $s->{partitions} > 1 && rows($t) =~ /was stored in a column that no longer had this name/;
 
 	my $expected = join q{}, map { '(' . join(',', @{$_}{ 'id', map { $_->[1] } @{ $s->{columns} } }) . ')' } @{ $s->{rows} };

@@ -44,8 +44,8 @@ for my $case ([ 'timestamp', 'MicroTimestamp', $noon_us, 'timestamptz', 'ZonedTi
 	goes_on($name, rewind($name), $expected, '... also after a rewind');
 }
 
-fed('casts', 1, 'id int, c char(5), f real, t timestamp, z timetz, v varchar(3)', 'id', q{, value 'json', envelope 'debezium'});
-like(sql("ALTER TABLE casts ALTER $_"), qr/^0A000: cannot convert column "\w" from type/, "older events would not get the cast's value: $_") for 'c TYPE text', 'f TYPE numeric', 't TYPE text', 'z TYPE time';
+fed('casts', 1, 'id int, c char(5), f real, t timestamp, z timetz, v varchar(3), a int[]', 'id', q{, value 'json', envelope 'debezium'});
+like(sql("ALTER TABLE casts ALTER $_"), qr/^0A000: cannot convert column "\w" from type/, "older events would not get the cast's value: $_") for 'c TYPE text', 'f TYPE numeric', 't TYPE text', 'z TYPE time', 'a TYPE text';
 is(sql('ALTER TABLE casts ALTER c TYPE char(9), ALTER v TYPE text, ALTER id TYPE text'), q{}, '... but they do with these');
 sql("DROP FOREIGN TABLE of_time_topic; ALTER TABLE of_time ALTER c TYPE time;
 	CREATE FOREIGN TABLE of_time_topic () INHERITS (of_time) SERVER k OPTIONS (topic 'of_time', feeds_parent 'true', value 'json', envelope 'debezium'); " . rewind('of_time'));
