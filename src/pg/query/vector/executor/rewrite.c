@@ -204,7 +204,8 @@ try_substitute(Plan *plan, const BifangNodeKind *given, BifangNodeDemands place)
 	}
 	refusal = kind->accept(s);
 	if (refusal == NULL && !IsA(plan, CteScan))
-		refusal = bifang_effects_refusal(s);
+		refusal = bifang_effects_refusal(
+			s, bifang_plan_sets_between_rows(s->place.statement, bifang_replaced_node(s)));
 	if (refusal != NULL && (!IsA(plan, NestLoop) || is_top))
 		(void) note_refusal(plan, IsA(plan, Agg) ? "Not Aggregated on Vectors" : "Not Vectorized",
 							refusal);

@@ -175,6 +175,8 @@ bifang_plan_is_closed(const Plan *plan)
 extern bool bifang_plan_is_our_scan(const Plan *plan);
 /* Does the plan read one of our tables? `subplans` are those of its statement. */
 extern bool bifang_plan_reads_ours(Plan *plan, const List *subplans);
+/* Is a user's volatile function called for the rows of one of our scans? */
+extern bool bifang_plan_sets_between_rows(const BifangStatement *s, Plan *plan);
 /*
  * Returns the known sort order of a plan's rows, as BifangRowKey *. An element is NULL if the key
  * is not among the plan's columns.
@@ -218,9 +220,10 @@ extern Bitmapset *bifang_columns_with_effects(const BifangStatement *s, const Pl
 /*
  * Returns why vectorizing the node could change the statement's behaviour, or NULL if it could not.
  * The reasons are volatile functions, a setting that the statement changes, and a hashed subquery
- * that changes between rescans. Called after `accept`.
+ * that changes between rescans. Called after `accept`, with the answer of
+ * bifang_plan_sets_between_rows().
  */
-extern const char *bifang_effects_refusal(const BifangSubstitute *s);
+extern const char *bifang_effects_refusal(const BifangSubstitute *s, bool sets_between_rows);
 /* True if a user's function could change one of bifang_printing_settings under the node. Its run
  * must then check that none has changed. */
 extern bool bifang_trusts_settings(const BifangSubstitute *s);

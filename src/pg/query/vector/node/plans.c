@@ -60,6 +60,24 @@ bifang_plan_reads_ours(Plan *plan, const List *subplans)
 	return reads_ours(plan, subplans, &(Bitmapset *){NULL});
 }
 
+/* A hashed input that reads
+ * no setting does not count, because it ends before the rows that look it up. */
+bool
+bifang_plan_sets_between_rows(const BifangStatement *s, Plan *plan)
+{
+	const BifangDependence d = bifang_plan_dependence(s->dependences, plan);
+
+	if (!d.may_set_settings || (IsA(plan, Hash) && !d.reads_settings) ||
+		!bifang_plan_reads_ours(plan, s->stmt->subplans))
+		return false;
+	if (IsA(plan, CteScan) || bifang_node_may_set_settings(s->dependences, plan))
+		return true;
+	bifang_foreach (Plan *, child, bifang_plan_children(plan))
+		if (bifang_plan_sets_between_rows(s, *child))
+			return true;
+	return false;
+}
+
 /* Expressions --------------------------------------------------------------------------------- */
 
 typedef struct Check

@@ -136,24 +136,6 @@ bifang_reads_settings_late(const BifangSubstitute *s)
 	return reads_settings_late(s->place.statement->dependences, bifang_replaced_node(s));
 }
 
-/* Is a user's volatile function called for the rows of one of our scans? A hashed input that reads
- * no setting does not count, because it ends before the rows that look it up. */
-static bool
-sets_between_rows(const BifangStatement *s, Plan *plan)
-{
-	const BifangDependence d = bifang_plan_dependence(s->dependences, plan);
-
-	if (!d.may_set_settings || (IsA(plan, Hash) && !d.reads_settings) ||
-		!bifang_plan_reads_ours(plan, s->stmt->subplans))
-		return false;
-	if (IsA(plan, CteScan) || bifang_node_may_set_settings(s->dependences, plan))
-		return true;
-	bifang_foreach (Plan *, child, bifang_plan_children(plan))
-		if (sets_between_rows(s, *child))
-			return true;
-	return false;
-}
-
 bool
 bifang_trusts_settings(const BifangSubstitute *s)
 {
@@ -166,14 +148,13 @@ bifang_trusts_settings(const BifangSubstitute *s)
 /* Programs read the settings when they are compiled, and compute their rows ahead. A user's
  * function often sets an application's own setting or the role, but hardly TimeZone. */
 static bool
-outlives_settings(const BifangSubstitute *s, BifangDependence d)
+outlives_settings(const BifangSubstitute *s, BifangDependence d, bool sets_between_rows)
 {
 	const BifangStatement *statement = s->place.statement;
 
 	if (!d.reads_settings || statement->whole.sets_settings)
 		return d.reads_settings;
-	if (bifang_trusts_settings(s) &&
-		(d.reads_session || sets_between_rows(statement, bifang_replaced_node(s))))
+	if (bifang_trusts_settings(s) && (d.reads_session || sets_between_rows))
 		return true;
 	return s->place.starts_late ||
 		   (s->place.settings_may_change && (s->place.repeats || bifang_reads_settings_late(s)));
@@ -183,13 +164,13 @@ outlives_settings(const BifangSubstitute *s, BifangDependence d)
  * Partitions share the plan of a hashed subquery, and each learns of new parameters only if it is
  * rescanned just before its first row. */
 const char *
-bifang_effects_refusal(const BifangSubstitute *s)
+bifang_effects_refusal(const BifangSubstitute *s, bool sets_between_rows)
 {
 	const BifangStatement *statement = s->place.statement;
 	const BifangDependence d =
 		bifang_plan_dependence(statement->dependences, bifang_replaced_node(s));
 
-	if (outlives_settings(s, d))
+	if (outlives_settings(s, d, sets_between_rows))
 		return "a setting can change between its rows";
 	if (s->place.repeats && is_volatile(statement, d))
 		return "it runs several times, and a volatile function may change its rows";
