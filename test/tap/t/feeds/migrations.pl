@@ -66,15 +66,18 @@ sub reuses
 
 for my $is_change (0, 1)
 {
+	# A change event has all columns, and a plain record need not.
+	my %null = map { $_ => $is_change ? qq(, "$_": null) : q{} } qw(price_old v_old);
+
 	reuses("shift$is_change", $is_change, 'price int, price_new int', [ '{"id": 1, "price": 1, "price_new": 100}', '{"id": 2, "price_old": 2, "price": 200}' ],
-		[ 'RENAME price TO price_old', 'RENAME price_new TO price' ], [ '{"id": 3, "price": 300, "price_old": null}', '{"id": 4, "price": 4, "price_new": 400}', '{"id": 5, "price_old": 5, "price": 500}' ],
+		[ 'RENAME price TO price_old', 'RENAME price_new TO price' ], [ qq({"id": 3, "price": 300$null{price_old}}), '{"id": 4, "price": 4, "price_new": 400}', '{"id": 5, "price_old": 5, "price": 500}' ],
 		'(1,1,100)(2,2,200)(3,,300)(4,4,400)(5,5,500)', 'a column is renamed to the former name of another');
 	reuses("chain$is_change", $is_change, 'a int, b int, c int', [ '{"id": 1, "a": 1, "b": 2, "c": 3}', '{"id": 2, "b": 1, "c": 2, "d": 3}' ],
 		[ 'RENAME c TO d', 'RENAME b TO c', 'RENAME a TO b', 'RENAME b TO e' ], [ '{"id": 3, "a": 1, "b": 2, "c": 3}', '{"id": 4, "e": 1, "c": 2, "d": 3}' ],
 		'(1,1,2,3)(2,1,2,3)(3,1,2,3)(4,1,2,3)', 'three columns do so');
 	reuses("swapped$is_change", $is_change, 'a int, b int', ['{"id": 1, "a": 1, "b": 2}'], [ 'RENAME a TO t', 'RENAME b TO a', 'RENAME t TO b' ], ['{"id": 2, "b": 1, "a": 2}'],
 		'(1,1,2)(2,1,2)', 'two columns swap their names');
-	reuses("added$is_change", $is_change, 'v int', [ '{"id": 1, "v": 1}', '{"id": 2, "v_old": 2, "v": 20}' ], [ 'RENAME v TO v_old', 'ADD v int' ], ['{"id": 3, "v": 30, "v_old": null}'],
+	reuses("added$is_change", $is_change, 'v int', [ '{"id": 1, "v": 1}', '{"id": 2, "v_old": 2, "v": 20}' ], [ 'RENAME v TO v_old', 'ADD v int' ], [qq({"id": 3, "v": 30$null{v_old}})],
 		'(1,1,)(2,2,20)(3,,30)', 'a new column gets a former name');
 }
 reuses('readded', 1, 'v text', ['{"id": 1, "v": "old"}'], [ 'DROP v', q{ADD v text DEFAULT 'new'} ], ['{"id": 2, "v": "later"}'], '(1,new)(2,later)',
