@@ -147,8 +147,9 @@
 	  "event needs a column.") \
 	X(dropped_columns, "dropped_columns", TEXT, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, CLUSTERS, \
-	  "The names of columns that only older change events have, each with the time until which " \
-	  "it counts. Semicolons stand between the columns. DROP COLUMN sets it on a feed.") \
+	  "The names of columns that only older change events have, each with the time of its DROP " \
+	  "and perhaps the source's. Semicolons stand between the columns. DROP COLUMN sets it on " \
+	  "a feed.") \
 	X(may_be_absent, "may_be_absent", BOOL, ON_TABLE, \
 	  VALUE("false"), ANYONE, CLUSTERS, \
 	  "Any member may be absent from a change event, as with a producer that leaves out NULLs. " \
@@ -790,7 +791,7 @@
 	  "it on a feed.") \
 	X(may_be_absent, "may_be_absent", BOOL, ON_COLUMN, \
 	  VALUE("false"), ANYONE, CLUSTERS, \
-	  "A change event may lack the member although earlier ones have it, so the column can " \
+	  "A change event may lack the member although stored rows have it, so the column can " \
 	  "outlive that of its source.") \
 	X(if_absent, "if_absent", TEXT, ON_COLUMN, \
 	  TOLD("null; on a feed the column's default"), ANYONE, RECORDS, \

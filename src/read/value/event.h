@@ -102,6 +102,7 @@ typedef struct BfEvent
 	uint32_t key_bytes; /* of the key at the end */
 	BfEventHalf half;
 	BfEventSnapshot snapshot;
+	bool has_version;  /* its source names the connector's version, as Debezium's own events do */
 	int64_t source_ms; /* the change's time in its source, or else the record's timestamp */
 	int64_t position;  /* in the source's log; -1: unknown */
 } BfEvent;

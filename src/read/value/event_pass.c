@@ -83,8 +83,48 @@ bf_snapshot_has_ended(const BfIngestSnapshot *s, const BfEvent *row)
 		   row->order.event_ns >= 0 && row->order.event_ns <= s->end_ns && s->row_ns <= s->end_ns;
 }
 
+/* Returns the time of the last row of a snapshot before the newest, as positions show it; or 0. */
+static int64_t
+restart_ns(const BfIngestSnapshot *s)
+{
+	return s->previous.row == BF_SNAPSHOT_MANY_ROWS ? s->previous.latest_ns : 0;
+}
+
+static bool
+is_lone(const BfSnapshotRun *run, BfEventSnapshot mark)
+{
+	return run->row > 0 && run->row % 4 == mark;
+}
+
+/* Returns true if the row makes restart_ns() known. */
+static bool
+note_position(BfIngestSnapshot *s, const BfEvent *change, int64_t ns)
+{
+	const BfSnapshotRun own = {change->position, ns,
+							   (int64_t) change->key_hash * 4 + change->snapshot};
+	const int64_t known = restart_ns(s) > 0 ? s->previous.position : 0;
+	BfSnapshotRun *run = own.position == s->newest.position ? &s->newest : &s->previous;
+
+	if (run->position == own.position)
+	{
+		run->latest_ns = BF_MAX(run->latest_ns, ns);
+		run->row = run->row == own.row ? own.row : BF_SNAPSHOT_MANY_ROWS;
+	}
+	else if (ns >= s->newest.latest_ns)
+	{
+		s->previous = s->newest;
+		s->newest = own;
+	}
+	else if (ns > s->previous.latest_ns)
+		s->previous = own;
+	if (change->has_version && is_lone(&s->previous, BF_SNAPSHOT_FIRST) &&
+		is_lone(&s->newest, BF_SNAPSHOT_LAST))
+		s->previous.row = BF_SNAPSHOT_MANY_ROWS;
+	return restart_ns(s) > 0 && s->previous.position != known;
+}
+
 /* A tombstone has no time of the connector's, and only repeats a delete. */
-void
+bool
 bf_snapshot_note(BfSnapshotPass *p, int32_t partition, bool are_in_order, const BfEvent *change)
 {
 	BfIngestSnapshot *s = &p->now;
@@ -92,10 +132,10 @@ bf_snapshot_note(BfSnapshotPass *p, int32_t partition, bool are_in_order, const 
 	int64_t ns = time_ns(&change->order);
 
 	if (change->key_bytes > 0 && change->kind != BF_EVENT_TRUNCATE)
-		return;
+		return false;
 	if (bf_snapshot_has_ended(s, change) &&
 		(are_in_order || (change->snapshot == BF_SNAPSHOT_LAST && ns == s->end_ns)))
-		return;
+		return false;
 	if (are_in_order && ns <= newest && newest < INT64_MAX)
 		ns = newest + 1;
 	s->oldest_ns = newest > 0 ? BF_MIN(s->oldest_ns, ns) : ns;
@@ -117,6 +157,8 @@ bf_snapshot_note(BfSnapshotPass *p, int32_t partition, bool are_in_order, const 
 		p->end_partition = partition;
 		p->end = *change;
 	}
+	return change->snapshot != BF_SNAPSHOT_NONE && change->position > 0 &&
+		   note_position(s, change, ns);
 }
 
 static bool
@@ -125,12 +167,13 @@ lies_before_end(const BfIngestSnapshot *s, int64_t change_ns)
 	return change_ns > s->row_ns && change_ns < s->end_ns;
 }
 
-/* Another event must lie between the row and all earlier rows of snapshots. */
+/* Another event, or a new position, must lie between the row and all earlier rows of snapshots. */
 bool
 bf_snapshot_has_one_row(const BfSnapshotPass *p)
 {
 	return p->now.end_ns > p->before.end_ns &&
 		   ((p->previous_end_ns > 0 && p->previous_end_ns >= p->now.row_ns) ||
+			(restart_ns(&p->now) > 0 && restart_ns(&p->now) >= p->now.row_ns) ||
 			lies_before_end(&p->now, p->before.change_ns) ||
 			lies_before_end(&p->now, p->first_change_ns));
 }
@@ -139,7 +182,8 @@ bool
 bf_snapshot_lacks_first_row(const BfSnapshotPass *p)
 {
 	const int64_t others_ns[] = {p->before.end_ns,	  p->previous_end_ns, p->now.end_ns,
-								 p->before.change_ns, p->first_change_ns, p->now.change_ns};
+								 p->before.change_ns, p->first_change_ns, p->now.change_ns,
+								 restart_ns(&p->now)};
 
 	for (size_t i = 0; i < sizeof others_ns / sizeof *others_ns; i++)
 		if (others_ns[i] > p->now.first_ns && others_ns[i] < p->now.row_ns)

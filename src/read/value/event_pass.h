@@ -41,6 +41,11 @@ bf_event_follows_old_key(const BfEventPass *p, int32_t partition, const BfEvent 
 /*
  * Follows the snapshots of a topic through one pass. Partitions are read one after the other, so
  * only the events' times tell where a snapshot ends.
+ *
+ * A snapshot of one row has no mark "first", and may follow one that was given up. But Debezium
+ * gives all rows of a snapshot one position in the source's log. Other producers count their rows
+ * there, so a new position only counts after two rows have shared the old one, or if Debezium's own
+ * last row follows a first one.
  */
 typedef struct BfSnapshotPass
 {
@@ -55,8 +60,9 @@ typedef struct BfSnapshotPass
 /* True for a row of a snapshot whose last row was read: it is late, or a producer has repeated it.
  */
 extern bool bf_snapshot_has_ended(const BfIngestSnapshot *s, const BfEvent *row);
-/* If the topic has one partition, the events `are_in_order` whatever their times say. */
-extern void
+/* If the topic has one partition, the events `are_in_order` whatever their times say. Returns
+ * true at the row whose position shows that there is another snapshot. */
+extern bool
 bf_snapshot_note(BfSnapshotPass *p, int32_t partition, bool are_in_order, const BfEvent *change);
 /* Is p->end a snapshot of one row that follows other events? Such a row has no mark "first". */
 extern bool bf_snapshot_has_one_row(const BfSnapshotPass *p);

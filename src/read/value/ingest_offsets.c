@@ -9,6 +9,7 @@
 #define TRUNCATED "truncated@"
 #define SNAPSHOT "snapshot@"
 #define ACCEPTED "accepted@"
+#define POSITIONS "positions@"
 #define COLUMNS "columns@"
 #define KEYS "keys@"
 #define LAST "last@"
@@ -59,6 +60,14 @@ append_place(BfBuffer *text, const BfEventPlace *p, BfError *err)
 							(long long) p->partition, (long long) p->next_offset);
 }
 
+static BfStatus
+append_runs(BfBuffer *text, const BfSnapshotRun *a, const BfSnapshotRun *b, BfError *err)
+{
+	return bf_buffer_printf(text, err, " " POSITIONS "%lld:%lld:%lld:%lld:%lld:%lld",
+							(long long) a->position, (long long) a->latest_ns, (long long) a->row,
+							(long long) b->position, (long long) b->latest_ns, (long long) b->row);
+}
+
 static bool
 are_alike(const BfWatchedColumn *a, const BfWatchedColumn *b)
 {
@@ -103,6 +112,8 @@ append_past(BfBuffer *text, const BfIngestPast *past, BfError *err)
 								(long long) s->change_ns));
 	if (s->accepted_ns > 0)
 		BF_TRY(bf_buffer_printf(text, err, " " ACCEPTED "%lld", (long long) s->accepted_ns));
+	if (s->newest.position > 0)
+		BF_TRY(append_runs(text, &s->newest, &s->previous, err));
 	BF_TRY(append_columns(text, past, err));
 	for (int32_t p = 0; p < past->n_trust; p++)
 	{
@@ -200,6 +211,19 @@ read_last(BfArena *a, const char *letters, BfIngestPast *past, BfError *err)
 }
 
 static void
+read_runs(const char *numbers, BfIngestSnapshot *s)
+{
+	BfSnapshotRun *const runs[] = {&s->newest, &s->previous};
+
+	for (size_t i = 0; i < sizeof runs / sizeof *runs; i++)
+	{
+		runs[i]->position = next_number(&numbers);
+		runs[i]->latest_ns = next_number(&numbers);
+		runs[i]->row = next_number(&numbers);
+	}
+}
+
+static void
 read_place(const char **numbers, BfEventPlace *p)
 {
 	p->source_ms = next_number(numbers);
@@ -262,6 +286,8 @@ read_word(BfArena *a, char *word, BfIngestOffsets *out, BfError *err)
 	}
 	else if (strncmp(word, ACCEPTED, strlen(ACCEPTED)) == 0)
 		past->snapshot.accepted_ns = next_number(&numbers);
+	else if (strncmp(word, POSITIONS, strlen(POSITIONS)) == 0)
+		read_runs(numbers, &past->snapshot);
 	else if (strncmp(word, COLUMNS, strlen(COLUMNS)) == 0)
 		return read_columns(a, numbers, past, err);
 	else if (strncmp(word, KEYS, strlen(KEYS)) == 0)

@@ -10,6 +10,7 @@
  *   truncated@<partition>:<timestamp>:<lsn>:<event time>   the last truncate among partitions
  *   snapshot@<oldest>:<first>:<row>:<end>:<change>         the times of BfIngestSnapshot
  *   accepted@<first>                                       the snapshot that may lack its end
+ *   positions@<position>:<time>:<row>:<the same again>     its BfSnapshotRuns
  *   columns@<stage>:<first>:<last>:<gap>:<id>:<id>...      BfWatchedColumns that differ only in
  *                                                          their ids; a place is five numbers
  *   keys@<partition>:<excess>:<hash>:<hash>...             for each partition with doubted keys
@@ -32,6 +33,16 @@ typedef struct BfIngestTruncate
 	BfEventOrder order;
 } BfIngestTruncate;
 
+#define BF_SNAPSHOT_MANY_ROWS (-1)
+
+/* The rows of snapshots that have one position in the source's log. All zero: there are none. */
+typedef struct BfSnapshotRun
+{
+	int64_t position;
+	int64_t latest_ns;
+	int64_t row; /* the hash of the only row's key, times 4, plus its BfEventSnapshot */
+} BfSnapshotRun;
+
 /* The times of the oldest change event and of the latest of each kind, in nanoseconds; 0: none. */
 typedef struct BfIngestSnapshot
 {
@@ -41,6 +52,8 @@ typedef struct BfIngestSnapshot
 	int64_t end_ns;		 /* a snapshot's last row */
 	int64_t change_ns;	 /* any other event */
 	int64_t accepted_ns; /* the first row of the snapshot that the owner has accepted as it is */
+	BfSnapshotRun newest;
+	BfSnapshotRun previous;
 } BfIngestSnapshot;
 
 /* Does a snapshot lack its last row? Debezium marks the only row of its first table as the first

@@ -56,10 +56,13 @@ is_listed(const BfMemberNames *m, const char *name)
 }
 
 static void
-add_name(BfMemberNames *m, int32_t column, char *text, int64_t until_ms)
+add_name(BfMemberNames *m, int32_t column, char *text, int64_t until_ms, int64_t exact_ms)
 {
-	m->names[m->n] = (BfMemberName){
-		.text = text, .column = column, .stage = m->n - m->starts[column], .until_ms = until_ms};
+	m->names[m->n] = (BfMemberName){.text = text,
+									.column = column,
+									.stage = m->n - m->starts[column],
+									.until_ms = until_ms,
+									.exact_ms = exact_ms};
 	m->n++;
 }
 
@@ -73,14 +76,15 @@ add_column(BfArena *a, BfMemberNames *m, int32_t column, BfError *err)
 
 	for (int32_t i = n_items; i-- > 0;)
 		if (time_in(items[i]) == BF_NO_TIME)
-			add_name(m, column, items[i], time_in(items[i + 1]));
+			add_name(m, column, items[i], time_in(items[i + 1]),
+					 time_in(items[i + 1]) < BF_NO_TIME ? time_in(items[i + 2]) : BF_NO_TIME);
 	if (is_dropped(m, column) || !m->spec->members[column].is_named)
 		return BF_OK;
 	own = m->spec->schema.fields[column].name;
 	if (n_items == 0 && !is_listed(m, own))
 		return BF_OK;
 	BF_TRY_PTR(a, copy, bf_arena_strdup(a, own), err);
-	add_name(m, column, copy, INT64_MAX);
+	add_name(m, column, copy, INT64_MAX, BF_NO_TIME);
 	return BF_OK;
 }
 
@@ -185,12 +189,32 @@ apply_rules(BfMemberNames *m, const BfMemberName *name)
 typedef enum Attempt
 {
 	WITH_ALL_RULES,
-	WITHOUT_TIMES,
-	WITHOUT_TIES, /* of rule 4, only a later time in the source counts */
+	WITHOUT_TIMES, /* but with the exact ones */
+	WITHOUT_TIES,  /* of rule 4, only a later time in the source counts */
 	WITHOUT_ORDER
 } Attempt;
 
-/* The rules 4 and 5. */
+/* Rule 5. The lake table's time of a later name gives way to an exact one. */
+static void
+apply_times(BfMemberNames *m, const BfEventPlace *at, Attempt attempt)
+{
+	int32_t settled = -1; /* the column that may still have an earlier name */
+
+	for (const BfMemberName *name = m->names; name < m->names + m->n; name++)
+	{
+		const bool is_exact = name->exact_ms < BF_NO_TIME;
+
+		if (is_exact && at->source_ms <= name->exact_ms)
+			settled = name->column;
+		else if (name->until_ms < BF_NO_TIME && at->source_ms > bf_member_name_lost_ms(name) &&
+				 (is_exact || name->column != settled) &&
+				 (attempt == WITH_ALL_RULES || name->next == NULL ||
+				  (attempt == WITHOUT_TIMES && is_exact)))
+			(void) advance(m, name->column, name->stage + 1);
+	}
+}
+
+/* Rule 4. */
 static void
 begin_stages(BfMemberNames *m, const BfEventPlace *at, Attempt attempt)
 {
@@ -206,19 +230,14 @@ begin_stages(BfMemberNames *m, const BfEventPlace *at, Attempt attempt)
 				 (attempt == WITHOUT_TIES && at->source_ms > known[stage].first.source_ms)))
 				m->stages[column] = stage;
 	}
-	for (const BfMemberName *name = m->names; name < m->names + m->n; name++)
-		if (name->until_ms < BF_NO_TIME && at->source_ms > name->until_ms &&
-			(attempt == WITH_ALL_RULES || name->next == NULL))
-			(void) advance(m, name->column, name->stage + 1);
 }
 
-/* Returns true if each of the row's known names has its column. */
+/* Applies the rules 1 to 3. Returns true if each of the row's known names then has its column. */
 static bool
-try_to_choose(BfMemberNames *m, const BfEventPlace *at, Attempt attempt)
+place_names(BfMemberNames *m)
 {
 	bool has_moved = true;
 
-	begin_stages(m, at, attempt);
 	while (has_moved)
 	{
 		has_moved = false;
@@ -234,6 +253,25 @@ try_to_choose(BfMemberNames *m, const BfEventPlace *at, Attempt attempt)
 			return false;
 	}
 	return true;
+}
+
+/* Up to an exact time, the next owner lacks the name. Its column may have lost it earlier. */
+static bool
+keeps_exact_times(const BfMemberNames *m, const BfEventPlace *at)
+{
+	for (const BfMemberName *name = m->names; name < m->names + m->n; name++)
+		if (name->exact_ms < BF_NO_TIME && at->source_ms <= name->exact_ms && name->next != NULL &&
+			m->stages[name->next->column] >= name->next->stage)
+			return false;
+	return true;
+}
+
+static bool
+try_to_choose(BfMemberNames *m, const BfEventPlace *at, Attempt attempt)
+{
+	begin_stages(m, at, attempt);
+	apply_times(m, at, attempt);
+	return place_names(m) && (attempt != WITH_ALL_RULES || keeps_exact_times(m, at));
 }
 
 void
@@ -262,4 +300,76 @@ bf_member_names_is_taken(const BfMemberNames *m, int32_t column)
 {
 	return m->starts[column + 1] > m->starts[column] &&
 		   m->names[m->starts[column + 1] - 1].is_in_row && bf_member_names_held(m, column) == NULL;
+}
+
+/* ---- other readings ---- */
+
+static int32_t
+stage_at(const BfMemberNames *m, BfWatchedColumn *const *notes, int32_t column,
+		 const BfEventPlace *at)
+{
+	int32_t stage = notes[column] != NULL ? bf_member_names_last_stage(m, column) : BF_STAGE_UNBORN;
+
+	while (stage > BF_STAGE_UNBORN && (notes[column][stage].first.next_offset == 0 ||
+									   bf_event_place_follows(&notes[column][stage].first, at)))
+		stage--;
+	return stage;
+}
+
+/* A column that may be absent was still sent before the first event that has its present name. */
+static bool
+fits_rows(const BfMemberNames *m, BfWatchedColumn *const *notes, int32_t column,
+		  const BfEventPlace *next)
+{
+	const int32_t stage = m->stages[column];
+
+	if (!m->spec->has_whole_rows || notes[column] == NULL || stage == BF_STAGE_UNBORN ||
+		m->starts[column] == m->starts[column + 1])
+		return true;
+	if (next->next_offset > 0 && stage > stage_at(m, notes, column, next))
+		return false;
+	return is_dropped(m, column) || bf_member_names_held(m, column) != NULL ||
+		   (m->spec->members[column].may_be_absent && notes[column][stage].first.next_offset == 0);
+}
+
+static bool
+has_owner(const BfMemberNames *m, const BfMemberName *name)
+{
+	while (name->previous != NULL)
+		name = name->previous;
+	while (name != NULL && m->stages[name->column] != name->stage)
+		name = name->next;
+	return name != NULL;
+}
+
+/* The notes tell which names the event at that place had. */
+static bool
+could_belong_to(BfMemberNames *m, BfWatchedColumn *const *notes, const BfMemberName *owner,
+				const BfEventPlace *at, const BfEventPlace *next)
+{
+	bool fits;
+
+	for (int32_t column = 0; column < m->n_columns; column++)
+		m->stages[column] = stage_at(m, notes, column, at);
+	for (BfMemberName *name = m->names; name < m->names + m->n; name++)
+		name->is_in_row = has_owner(m, name);
+	(void) advance(m, owner->column, owner->stage);
+	fits = place_names(m) && keeps_exact_times(m, at) &&
+		   bf_member_names_held(m, owner->column) == owner;
+	for (int32_t column = 0; fits && column < m->n_columns; column++)
+		fits = fits_rows(m, notes, column, next);
+	return fits;
+}
+
+/* Between two dropped columns, it makes no difference. */
+bool
+bf_member_names_is_ambiguous(BfMemberNames *m, BfWatchedColumn *const *notes,
+							 const BfMemberName *name, const BfEventPlace *next)
+{
+	for (const BfMemberName *owner = name->next; owner != NULL; owner = owner->next)
+		if (owner->column != name->column &&
+			!(is_dropped(m, name->column) && is_dropped(m, owner->column)) &&
+			could_belong_to(m, notes, owner, &notes[name->column][name->stage].last, next))
+			return true;
+	return false;
 }

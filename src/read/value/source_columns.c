@@ -102,32 +102,10 @@ bf_column_watch_may_learn(const BfColumnWatch *w, bool was_caught_up)
 		newest_ms = BF_MAX(newest_ms, w->notes[i].last.source_ms);
 	for (const BfMemberName *name = w->names.names; name < w->names.names + w->names.n; name++)
 		if (w->columns[name->column] != NULL && name->until_ms < BF_NO_TIME &&
-			newest_ms - BF_EVENT_DISORDER_MS <= name->until_ms &&
+			newest_ms - BF_EVENT_DISORDER_MS <= bf_member_name_lost_ms(name) &&
 			(name->next != NULL || end_of_stage(w, name->column, name->stage).next_offset == 0))
 			return true;
 	return false;
-}
-
-BfStatus
-bf_column_watch_check(BfColumnWatch *w, BfError *err)
-{
-	for (const BfMemberName *name = w->names.names; name < w->names.names + w->names.n; name++)
-	{
-		const BfEventPlace end = end_of_stage(w, name->column, name->stage);
-		const BfEventPlace *last =
-			end.next_offset > 0 ? &w->columns[name->column][name->stage].last : &end;
-
-		if (name->next == NULL || name->next->column == name->column ||
-			!bf_event_place_follows(last, &end))
-			continue;
-		w->bad_partition = (int32_t) last->partition;
-		bf_error(err, BF_ERR_VALUE,
-				 "the member %s at offset %lld was stored in a column that no longer had this name",
-				 name->text, (long long) last->next_offset - 1);
-		return bfi_hinted(err, "The event has overtaken one of another partition. Rewind the feed "
-							   "to before the source's change with bifang.seek_feed().");
-	}
-	return BF_OK;
 }
 
 /* ---- an event ---- */
@@ -153,7 +131,8 @@ note_presence(BfColumnWatch *w, int32_t column, int32_t stage, const BfEventPlac
 	if (bf_event_place_follows(&c->last, at) || bf_event_place_follows(at, &end))
 		return;
 	w->has_guessed |= is_lost_name;
-	if (!w->names.spec->only_surveys)
+	if (!w->names.spec->only_surveys &&
+		(c->last.next_offset == 0 || bf_event_place_follows(at, &c->last)))
 		c->last = *at;
 }
 
@@ -170,17 +149,14 @@ refuse_drop(BfColumnWatch *w, int32_t column, BfError *err)
 			 (long long) gap->next_offset - 1,
 			 spec->members[column].is_named ? spec->schema.fields[column].name
 											: spec->members[column].path);
-	return bfi_hinted(err, "Drop or rename the column of the lake table as in its source. If the "
-						   "source still has the column, or to keep it, set the feed's column "
-						   "option \"may_be_absent\".");
+	return bfi_hinted(err, BF_DROPPED_COLUMN_HINT);
 }
 
 BfStatus
 bf_column_watch_note(BfColumnWatch *w, int32_t partition, const BfEvent *change,
 					 const uint8_t *states, BfError *err)
 {
-	const BfEventPlace at = {change->source_ms, change->position, change->order.event_ns, partition,
-							 change->entry + 1};
+	const BfEventPlace at = bf_event_place(partition, change);
 	const BfValueSpec *spec = w->names.spec;
 
 	for (int32_t f = 0; f < w->names.n_columns; f++)
@@ -202,4 +178,59 @@ bf_column_watch_note(BfColumnWatch *w, int32_t partition, const BfEvent *change,
 			return refuse_drop(w, f, err);
 	}
 	return BF_OK;
+}
+
+/* ---- after a pass ---- */
+
+/* Returns the last event in which the column had a name that it has passed on, or NULL. */
+static BfEventPlace *
+last_with(const BfColumnWatch *w, const BfMemberName *name)
+{
+	BfWatchedColumn *stages = w->columns[name->column];
+
+	return name->next != NULL && stages != NULL && stages[name->stage].last.next_offset > 0
+			   ? &stages[name->stage].last
+			   : NULL;
+}
+
+void
+bf_column_watch_truncate(BfColumnWatch *w, const BfEventPlace *at)
+{
+	for (const BfMemberName *name = w->names.names; name < w->names.names + w->names.n; name++)
+	{
+		BfEventPlace *last = last_with(w, name);
+
+		if (last != NULL && bf_event_place_follows(at, last))
+			*last = (BfEventPlace){0};
+	}
+}
+
+const BfMemberName *
+bf_column_watch_misplaced(const BfColumnWatch *w)
+{
+	for (const BfMemberName *name = w->names.names; name < w->names.names + w->names.n; name++)
+	{
+		const BfEventPlace end = end_of_stage(w, name->column, name->stage);
+		const BfEventPlace *last = last_with(w, name);
+
+		if (last != NULL && name->next->column != name->column &&
+			(bf_event_place_follows(last, &end) || last->source_ms > name->exact_ms))
+			return name;
+	}
+	return NULL;
+}
+
+/* If the last event with a name is the earlier column's, so are those before it. */
+const BfMemberName *
+bf_column_watch_ambiguous(BfColumnWatch *w)
+{
+	for (const BfMemberName *name = w->names.names; name < w->names.names + w->names.n; name++)
+	{
+		const BfEventPlace end = end_of_stage(w, name->column, name->stage);
+
+		if (last_with(w, name) != NULL &&
+			bf_member_names_is_ambiguous(&w->names, w->columns, name, &end))
+			return name;
+	}
+	return NULL;
 }

@@ -9,11 +9,19 @@
  * The notes also tell from which event on a column has a later name, or is gone (member_names.h).
  * A decoder needs them before it begins, because a later partition can have the earlier event. So
  * passes that only learn precede the real one, for as long as old events can be in the topic.
+ *
+ * If a name passes to another column with no event between the steps, as in DROP v, ADD v, the rows
+ * look the same before and after. The feed then stops until a truncate has removed the rows in
+ * doubt, or the owner has listed the source's time.
  */
 #ifndef BF_READ_VALUE_SOURCE_COLUMNS_H
 #define BF_READ_VALUE_SOURCE_COLUMNS_H
 
 #include "read/value/member_names.h"
+
+#define BF_DROPPED_COLUMN_HINT                                                                   \
+	"Drop or rename the column of the lake table as in its source. If the source still has the " \
+	"column, or to keep it, set the feed's column option \"may_be_absent\"."
 
 /* The id of a lake table's column in BfIngestPast. `dropped_ms` is the time of its DROP, or else 0.
  * An id is never 0, and is the same in every release. */
@@ -37,10 +45,21 @@ extern BfStatus bf_column_watch_begin(BfArena *a, BfValueSpec *spec, const BfIng
 									  BfColumnWatch *out, BfError *err) BF_MUST_CHECK;
 /* Can a pass that only learns change what the decoder reads? */
 extern bool bf_column_watch_may_learn(const BfColumnWatch *w, bool was_caught_up);
-/* Fails with BF_ERR_VALUE if an ingested event had a name that its column had lost by then. */
-extern BfStatus bf_column_watch_check(BfColumnWatch *w, BfError *err) BF_MUST_CHECK;
 /* `states` are the bytes behind the change. Fails with BF_ERR_VALUE at a dropped column. */
 extern BfStatus bf_column_watch_note(BfColumnWatch *w, int32_t partition, const BfEvent *change,
 									 const uint8_t *states, BfError *err) BF_MUST_CHECK;
+/* The table was emptied at that place, so no earlier event is in doubt. Call it after the pass. */
+extern void bf_column_watch_truncate(BfColumnWatch *w, const BfEventPlace *at);
+/* Returns a name that an ingested event had after its column had lost it, or NULL. */
+extern const BfMemberName *bf_column_watch_misplaced(const BfColumnWatch *w);
+/* Returns a name of which the events do not tell when it passed to another column, or NULL. */
+extern const BfMemberName *bf_column_watch_ambiguous(BfColumnWatch *w);
+
+static inline BfEventPlace
+bf_event_place(int32_t partition, const BfEvent *change)
+{
+	return (BfEventPlace){change->source_ms, change->position, change->order.event_ns, partition,
+						  change->entry + 1};
+}
 
 #endif

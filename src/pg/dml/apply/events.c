@@ -13,13 +13,11 @@
 #include "utils/timestamp.h"
 
 #include "read/value/event_pass.h"
-#include "read/value/source_columns.h"
+#include "pg/dml/apply/event_columns.h"
 #include "pg/dml/apply/key_changes.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/scan/read/kind.h"
 #include "pg/scan/source/log_tables.h"
-#include "pg/server/encoding.h"
-#include "pg/server/error.h"
 #include "pg/server/host.h"
 
 /* One pass over the feed's records. */
@@ -32,7 +30,7 @@ typedef struct Pass
 	TupleTableSlot *old_key;
 	BfEventPass seen;
 	BfSnapshotPass snapshots;
-	BfColumnWatch columns;
+	BifangEventColumns columns;
 	bool has_key; /* the table has */
 	BifangExpiry expiry;
 	bool reaches_back;			   /* it reads from the time of that truncate */
@@ -202,37 +200,26 @@ refuse_snapshot(const BifangEvents *e, const Change *c)
 					 get_rel_name(e->feed->relid))));
 }
 
-void
-bifang_events_check_first_row(const BifangEvents *e)
+static ErrorData *
+first_row_error(const BifangEvents *e)
 {
-	if (e->lacks_first_row)
-		ereport(ERROR,
-				(errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
-				 errmsg("a snapshot in topic \"%s\" has no first row", e->feed->topic),
-				 errdetail("Among several partitions, only that row's mark tells which rows the "
-						   "snapshot replaces."),
-				 errhint("Try again later. If the connector marks no first row, call "
+	return BIFANG_NEW(
+		ErrorData, .sqlerrcode = ERRCODE_T_R_SERIALIZATION_FAILURE,
+		.message = psprintf("a snapshot in topic \"%s\" has no first row", e->feed->topic),
+		.detail = pstrdup("Among several partitions, only that row's mark tells which rows the "
+						  "snapshot replaces."),
+		.hint = psprintf("Try again later. If the connector marks no first row, call "
 						 "bifang.seek_feed() with the time at which the snapshot began, and delete "
 						 "all rows from ONLY \"%s\", both in one transaction.",
-						 RelationGetRelationName(e->table))));
+						 RelationGetRelationName(e->table)));
 }
 
-static void
-refuse_columns(const Pass *p, BfError *err)
+void
+bifang_events_refuse(const ErrorData *doubt)
 {
-	(void) bf_error_object(
-		err, psprintf("%s-%d", bifang_to_utf8(p->e->feed->topic), p->columns.bad_partition));
-	bifang_report(err);
-}
-
-static void
-watch_columns(Pass *p, const Change *c)
-{
-	BfError err;
-
-	if (c->event.kind == BF_EVENT_ROW &&
-		bf_column_watch_note(&p->columns, c->partition, &c->event, c->states, &err) != BF_OK)
-		refuse_columns(p, &err);
+	if (doubt != NULL)
+		ereport(ERROR, (errcode(doubt->sqlerrcode), errmsg_internal("%s", doubt->message),
+						errdetail_internal("%s", doubt->detail), errhint("%s", doubt->hint)));
 }
 
 /* ---- changes ---- */
@@ -244,8 +231,9 @@ has_one_partition(const Pass *p)
 }
 
 static void
-take_truncate(Pass *p, int32 partition, BfEventOrder order, int64 last_offset)
+take_truncate(Pass *p, int32 partition, const BfEvent *at, BfEventOrder order, int64 last_offset)
 {
+	bifang_event_columns_truncate(&p->columns, partition, at);
 	if (p->collects)
 		bifang_key_changes_discard(p->key_changes);
 	else
@@ -261,16 +249,14 @@ take_truncate(Pass *p, int32 partition, BfEventOrder order, int64 last_offset)
 static void
 begin_snapshot(Pass *p, int32 partition, const BfEvent *first)
 {
-	take_truncate(p, partition,
+	take_truncate(p, partition, first,
 				  (BfEventOrder){first->order.timestamp_ms, -1, first->order.event_ns},
 				  first->entry - 1);
 }
 
 static void
-take_snapshot(Pass *p, const Change *c, BfEventVerdict verdict)
+take_snapshot(Pass *p, const Change *c, bool is_new)
 {
-	const bool is_new = verdict == BF_VERDICT_NEW_SNAPSHOT;
-
 	if (p->e->feed->snapshots == BF_SNAPSHOTS_ERROR && is_new)
 		refuse_snapshot(p->e, c);
 	if (p->e->feed->snapshots != BF_SNAPSHOTS_REPLACE ||
@@ -291,7 +277,8 @@ end_snapshots(Pass *p)
 	p->e->past.snapshot = s->now;
 	if (p->e->feed->snapshots != BF_SNAPSHOTS_REPLACE || has_one_partition(p))
 		return;
-	p->e->lacks_first_row = bf_snapshot_lacks_first_row(s);
+	if (bf_snapshot_lacks_first_row(s))
+		p->e->snapshot_doubt = first_row_error(p->e);
 	if (bf_snapshot_has_one_row(s) &&
 		!bf_event_is_truncated(&p->seen, &p->e->past.truncate, s->end_partition, &s->end))
 		begin_snapshot(p, s->end_partition, &s->end);
@@ -385,20 +372,23 @@ take_change(Pass *p)
 	const BfEventVerdict verdict =
 		bf_event_judge(bifang_feed_trust(&e->past, c.partition), e->feed->envelope, &c.event);
 	bool counts = verdict == BF_VERDICT_APPLY || verdict == BF_VERDICT_NEW_SNAPSHOT;
+	bool has_restarted = false;
 	const bool is_late = bf_snapshot_has_ended(&p->snapshots.now, &c.event);
 
 	if (verdict == BF_VERDICT_BAD_TOMBSTONE && !e->rereading)
 		refuse_tombstone(e, &c);
 	e->n_changes += !e->rereading && counts && kind != BF_EVENT_OLD_KEY;
 	if (counts && e->feed->envelope != BF_ENVELOPE_NONE)
-		bf_snapshot_note(&p->snapshots, c.partition, has_one_partition(p), &c.event);
+		has_restarted =
+			bf_snapshot_note(&p->snapshots, c.partition, has_one_partition(p), &c.event);
 	if (!e->rereading)
-		watch_columns(p, &c);
+		bifang_event_columns_note(&p->columns, c.partition, &c.event, c.states);
 	counts = counts && !is_truncated(p, &c);
 	if (counts && kind == BF_EVENT_TRUNCATE && !p->reaches_back)
-		take_truncate(p, c.partition, c.event.order, c.event.entry);
-	if (counts && c.event.snapshot != BF_SNAPSHOT_NONE && !is_late && !p->reaches_back)
-		take_snapshot(p, &c, verdict);
+		take_truncate(p, c.partition, &c.event, c.event.order, c.event.entry);
+	if (counts && c.event.snapshot != BF_SNAPSHOT_NONE && (!is_late || has_restarted) &&
+		!p->reaches_back)
+		take_snapshot(p, &c, has_restarted || verdict == BF_VERDICT_NEW_SNAPSHOT);
 	if (counts && bf_event_has_key(kind) && !p->met_truncate)
 		apply_change(p, &c);
 	p->seen.last_partition = c.partition;
@@ -434,19 +424,8 @@ static BifangScan *
 open_watched_scan(Pass *p, const BifangOptions *feed)
 {
 	p->scan = open_scan(p->e, feed);
-	BIFANG_CALL(bf_column_watch_begin,
-				bifang_arena(bifang_scan_context(p->scan), "columns", BIFANG_ARENA_MAX_METADATA),
-				bifang_records_spec(p->scan), &p->e->past, &p->columns);
+	bifang_event_columns_watch(&p->columns, p->scan);
 	return p->scan;
-}
-
-static void
-keep_columns(Pass *p)
-{
-	p->e->past.n_columns = p->columns.n_notes;
-	p->e->past.columns = p->columns.notes;
-	p->e->past = bifang_feed_past_copy(&p->e->past);
-	p->e->has_guessed |= p->columns.has_guessed;
 }
 
 static bool
@@ -454,7 +433,7 @@ learn_from_change(Pass *p)
 {
 	const Change c = current_change(p->scan);
 
-	watch_columns(p, &c);
+	bifang_event_columns_note(&p->columns, c.partition, &c.event, c.states);
 	return false;
 }
 
@@ -463,7 +442,7 @@ learn_from_change(Pass *p)
 static void
 learn_columns(Pass *p)
 {
-	const int32 rounds_max = p->columns.names.n + 2;
+	const int32 rounds_max = p->columns.watch.names.n + 2;
 	bool goes_on = true;
 
 	p->e->rereading = true;
@@ -472,8 +451,8 @@ learn_columns(Pass *p)
 		bifang_records_spec(p->scan)->only_surveys = true;
 		(void) visit_changes(p, learn_from_change);
 		bifang_scan_stop(p->scan);
-		keep_columns(p);
-		goes_on = p->columns.has_learned;
+		bifang_event_columns_keep(&p->columns);
+		goes_on = p->columns.watch.has_learned;
 		bifang_scan_free(p->scan);
 		(void) open_watched_scan(p, p->e->feed);
 	}
@@ -483,13 +462,12 @@ learn_columns(Pass *p)
 static BifangScan *
 begin_pass(Pass *p)
 {
-	BfError err;
-
 	(void) open_watched_scan(p, p->e->feed);
-	if (!p->e->rereading && bf_column_watch_may_learn(&p->columns, p->e->was_caught_up))
+	if (p->e->rereading)
+		return p->scan;
+	bifang_event_columns_begin(&p->columns);
+	if (bf_column_watch_may_learn(&p->columns.watch, p->e->was_caught_up))
 		learn_columns(p);
-	if (bf_column_watch_check(&p->columns, &err) != BF_OK)
-		refuse_columns(p, &err);
 	return p->scan;
 }
 
@@ -509,7 +487,8 @@ read_pass(Pass *p)
 	if (!e->rereading)
 	{
 		end_snapshots(p);
-		keep_columns(p);
+		e->column_doubt = bifang_event_columns_end(&p->columns);
+		e->has_guessed = p->columns.has_guessed;
 		w->at_end(w);
 	}
 	bifang_scan_free(scan);
@@ -519,6 +498,12 @@ static TupleTableSlot *
 new_slot(const BifangEvents *e)
 {
 	return MakeSingleTupleTableSlot(CreateTupleDescCopy(e->desc), &TTSOpsVirtual);
+}
+
+static BifangEventColumns
+columns_of(BifangEvents *e)
+{
+	return (BifangEventColumns){e->feed, e->table, e->snap, e->attnums, &e->past};
 }
 
 /* `marked` is the state before the records. */
@@ -546,6 +531,7 @@ bifang_events_read(BifangEvents *e)
 			  .old_key = new_slot(e),
 			  .seen = {.truncate_offset = -1, .last_partition = -1},
 			  .snapshots = {e->past.snapshot, e->past.snapshot},
+			  .columns = columns_of(e),
 			  .has_key = bifang_key_attnums(e->table) != NIL,
 			  .expiry = bifang_feed_expiry(RelationGetRelid(e->table), &e->past)};
 	const BifangFeedPast marked = e->past;
@@ -586,7 +572,7 @@ bifang_events_rest_has_moved_key(BifangEvents *e)
 {
 	BifangOptions lenient = *e->feed;
 	BifangEvents rest = *e;
-	Pass p = {.e = &rest, .row = new_slot(e)};
+	Pass p = {.e = &rest, .row = new_slot(e), .columns = columns_of(&rest)};
 	BifangWorklist *w;
 	bool found;
 

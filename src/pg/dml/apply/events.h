@@ -18,7 +18,7 @@
  *
  * The mark (the stored ingest position) also remembers each partition's BfEventTrust. A tombstone
  * that is not trusted is a bad record. So is a row that shows a dropped column
- * (read/value/source_columns.h). A row that the table's retention has passed is a delete.
+ * (event_columns.h). A row that the table's retention has passed is a delete.
  */
 #ifndef BIFANG_PG_DML_APPLY_EVENTS_H
 #define BIFANG_PG_DML_APPLY_EVENTS_H
@@ -51,10 +51,12 @@ typedef struct BifangEvents
 
 	/* The members below are the results of bifang_events_read. */
 	int64 n_changes;
-	int64 n_rows;		  /* number of changes other than deletes and truncates */
-	List *lone_halves;	  /* BifangLoneHalf * (key_changes.h) */
-	bool has_guessed;	  /* records of other partitions may give a member to another column */
-	bool lacks_first_row; /* of a snapshot that is to replace the table's rows */
+	int64 n_rows;	   /* number of changes other than deletes and truncates */
+	List *lone_halves; /* BifangLoneHalf * (key_changes.h) */
+	bool has_guessed;  /* records of other partitions may give a member to another column */
+	/* Errors that more records may end, for bifang_events_refuse; NULL: there is none. */
+	ErrorData *snapshot_doubt; /* a snapshot that is to replace the rows lacks its first one */
+	ErrorData *column_doubt;   /* a member may be in the wrong column */
 	/* The records are also read in another pass, so this pass does not count them. */
 	bool rereading;
 } BifangEvents;
@@ -67,8 +69,8 @@ extern AttrNumber *bifang_events_columns(Relation feed, Relation table);
  * topic's offsets must be pinned for the snapshot (server/pins.h).
  */
 extern void bifang_events_read(BifangEvents *e);
-/* After that call. Raises if the rows of a snapshot have come without its first one. */
-extern void bifang_events_check_first_row(const BifangEvents *e);
+/* Raises the error, if there is one. */
+extern void bifang_events_refuse(const ErrorData *doubt);
 /*
  * True if a record that the ingest has left in the topic has a key that the delta has from another
  * partition. The table keeps no times, so the two changes could not be ordered later. Call it after

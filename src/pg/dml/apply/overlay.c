@@ -100,7 +100,8 @@ read_feeds(BifangOverlay *o, Relation table, Snapshot snap, Oid userid)
 		e.past = mark.past;
 		e.was_caught_up = mark.all;
 		bifang_events_read(&e);
-		bifang_events_check_first_row(&e);
+		bifang_events_refuse(e.snapshot_doubt);
+		bifang_events_refuse(e.column_doubt);
 		bifang_feed_check_snapshot(e.feed, &e.past);
 	}
 }

@@ -168,11 +168,15 @@ apply_changes(BifangFeedRun *r, Relation rel, Snapshot snap)
 	r->is_rereading = &e.rereading;
 	bifang_events_read(&e);
 	await_other_halves(r, e.lone_halves);
+	if (r->is_partial && (e.snapshot_doubt != NULL || e.column_doubt != NULL))
+		ask_for_all(r);
 	if (r->is_partial && r->intake->n > 1 &&
-		(e.lacks_first_row || e.has_guessed || ends_snapshot(r, &e.past.snapshot) ||
+		(e.has_guessed || ends_snapshot(r, &e.past.snapshot) ||
 		 (bifang_key_attnums(rel) != NIL && bifang_events_rest_has_moved_key(&e))))
 		ask_for_all(r);
-	bifang_events_check_first_row(&e);
+	bifang_events_refuse(e.snapshot_doubt);
+	/* A part may end before the event that tells. The notes keep the doubt for the next reader. */
+	bifang_events_refuse(r->is_split ? NULL : e.column_doubt);
 	r->is_rereading = NULL;
 	bifang_delta_write(e.delta);
 	return e;

@@ -48,7 +48,13 @@ keep_past(const BifangFeedMark *from, BifangFeedMark *to)
 	to->past.n_columns = from->past.n_columns;
 	to->past.columns = bifang_feed_past_copy(&from->past).columns;
 	for (int32 i = 0; i < to->past.n_columns; i++)
-		to->past.columns[i].last = (BfEventPlace){0};
+	{
+		BfEventPlace *last = &to->past.columns[i].last;
+
+		if (last->partition < 0 || last->partition >= to->n ||
+			to->offsets[last->partition] < last->next_offset)
+			*last = (BfEventPlace){0};
+	}
 	for (int32 p = 0; p < Min(from->past.n_trust, Min(from->n, to->n)); p++)
 		if (to->offsets[p] >= from->offsets[p])
 			*bifang_feed_trust(&to->past, p) = from->past.trust[p];

@@ -53,7 +53,6 @@ for my $n (1, 3)
 		[ 'swap', 'ADD w text; DROP v; RENAME w TO v', '(1,b)(2,a)(3,)', '"id": 3, "v": "old"', '"id": 2, "v": "old", "w": "a"', '"id": 1, "v": "b"' ],
 		[ 'twice', 'DROP v; ADD v int; DROP v; ADD v text', '(1,c)(2,)(3,)(4,)(5,)', '"id": 5, "v": "a"', '"id": 4', '"id": 3, "v": 3', '"id": 2', '"id": 1, "v": "c"' ],
 		[ 'retired', 'RENAME v TO v_old; ADD v text; DROP v_old', '(1,c)(2,b)(3,)', '"id": 3, "v": "old"', '"id": 2, "v_old": "old", "v": "b"', '"id": 1, "v": "c"' ],
-		[ 'unseen', 'RENAME v TO v_old; ADD v text; DROP v_old', '(1,)', '"id": 1, "v": "old"' ],
 		[ 'replaced', 'ADD w text; RENAME v TO v_old; RENAME w TO v; DROP v_old', '(1,c)(2,b)(3,a)(4,)',
 			'"id": 4, "v": "old"', '"id": 3, "v": "old", "w": "a"', '"id": 2, "v_old": "old", "v": "b"', '"id": 1, "v": "c"' ],
 		[ 'renamed', 'RENAME v TO "w;"; DROP "w;"', '(1)(2)(3)', '"id": 3, "v": "a"', '"id": 2, "w;": "a"', '"id": 1' ])
@@ -68,6 +67,13 @@ for my $n (1, 3)
 		goes_on($t, 'SELECT', $expected, '... nor in one ingest');
 		goes_on($t, "SELECT FROM bifang.seek_feed('${t}_topic', 0)", $expected, '... nor after a rewind');
 	}
+
+	fed("loaded$n", $n, q{id int, v text DEFAULT 'x', own int DEFAULT 9, unused text}, 'id', $debezium);
+	sql("INSERT INTO loaded$n (id, v) VALUES (1, 'x'), (2, 'b'); SELECT FROM bifang.flush('loaded$n')");
+	stops("loaded$n", [ changes('"id": 3') ], $lacks, "loaded rows show a drop before the feed's first event");
+	goes_on("loaded$n", "ALTER TABLE loaded$n DROP v", '(1,9,)(2,9,)(3,9,)', '... but not of a column that has only its default');
+	sql("UPDATE ONLY loaded$n SET own = 1");
+	becomes("loaded$n", [ changes('"id": 4') ], '(1,1,)(2,1,)(3,1,)(4,9,)', "... which is the lake table's own from then on");
 
 	fed("reused$n", $n, 'id int, v text', 'id', $debezium);
 	becomes("reused$n", [ changes('"id": 1, "v": "old"') ], '(1,old)', 'a row');
@@ -94,6 +100,12 @@ send_to('behind', @behind[ 0, 2 ]);
 goes_on('behind', 'ALTER TABLE behind DROP v; ALTER TABLE behind ADD v text', '(1,)(2,)(3,new)', '... and still counts');
 
 $n_partitions = 1;
+fed('defaults', 1, 'id int', 'id', $debezium);
+sql(q{INSERT INTO defaults VALUES (1); ALTER TABLE defaults ADD a json DEFAULT '{"b":  1}', ADD b numeric DEFAULT 1.50, ADD c char(3) DEFAULT 'c', ADD d int[] DEFAULT '{1,NULL}',
+	ADD e real DEFAULT 0.1, ADD f jsonb DEFAULT '{"b": 1.0}', ADD g timestamptz DEFAULT '2024-01-01 12:00:00.5+02', ADD h interval DEFAULT '1 mon', ADD i bytea DEFAULT 'i'});
+send_to('defaults', changes('"id": 2'));
+is(sql(q{SELECT count(*), count(DISTINCT (a::text, b, c, d, e, f, g, h, i)) FROM defaults}), '2|1', 'defaults show no drop');
+
 fed('required', 1, 'id int, v text NOT NULL', 'id', "$debezium, bad_records 'skip'");
 stops('required', [ changes('"id": 1, "v": "a"', '"id": 2') ], qr/v: .*no member.*HINT: +If the source has dropped/s, 'a NOT NULL column is told to go too, and nothing is skipped');
 

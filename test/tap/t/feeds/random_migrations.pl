@@ -1,4 +1,5 @@
-# A source adds, renames and drops columns with few names, and has an event after each step. The lake table follows early or late, and ends equal.
+# A source adds, renames and drops columns with few names, and has an event after all or some steps. The lake table follows early or late, and ends equal.
+# Only where events are missing may the feed ask for the time of a step.
 # HISTORIES=1000 SEED=7 for more and others.
 use strict;
 use warnings;
@@ -6,7 +7,7 @@ use Time::HiRes qw(sleep time);
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
-use Feeds qw(start_feeds sql fed send_to rows);
+use Feeds qw(start_feeds sql fed send_to rows tell_time);
 use Peer;
 
 my ($node, $session) = start_feeds('feed_random_migrations');
@@ -58,7 +59,29 @@ sub follow
 	for my $statement (@statements)
 	{
 		run($s, "ALTER TABLE $s->{name} $statement");
+		push @{ $s->{followed} }, time * 1000;
 		run($s, "SELECT bifang.ingest('$s->{name}', @{[ pick(1, 2, 100) ]})") if rand() < $eagerness;
+	}
+	return;
+}
+
+# Does what the errors' hints say.
+sub settle
+{
+	my ($s) = @_;
+	my $of_source = sub { my ($ms) = @_; return $s->{altered}[ scalar grep { $_ < $ms } @{ $s->{followed} } ]; };
+
+	for (1 .. 20)
+	{
+		my $error = rows($s->{name});
+
+		push @{ $s->{log} }, $error;
+		if ($error =~ /was stored in a column that no longer had this name/ && ($s->{partitions} > 1 || $s->{is_quiet}))
+		{
+			run($s, "SELECT bifang.seek_feed('$s->{name}_topic', 0)");
+			next;
+		}
+		last if !$s->{is_quiet} || $error !~ /do not tell/ || !tell_time($s->{name}, $of_source);
 	}
 	return;
 }
@@ -71,17 +94,21 @@ sub try_history
 	my $eagerness = pick(0, 0.3, 0.6, 1);
 	my @waiting;
 
+	$s->{is_quiet} = $number % 2;
 	fed($t, $s->{partitions}, 'id int, a text, b text', 'id', q{, value 'json', envelope 'debezium'});
 	insert_row($s);
 	for (1 .. 7)
 	{
 		run($s, "SELECT bifang.ingest('$t', @{[ pick(1, 100) ]})") if rand() < $eagerness;
 		push @waiting, migrate($s);
-		insert_row($s);
+		sleep 0.002;
+		push @{ $s->{altered} }, int time * 1000;
+		push @{ $s->{log} }, "source: $waiting[-1]";
+		insert_row($s) if !$s->{is_quiet} || rand() < 0.4;
 		follow($s, $eagerness, splice @waiting, 0, 1 + rand 3) if rand() < $eagerness;
 	}
 	follow($s, $eagerness, @waiting);
-	run($s, "SELECT bifang.seek_feed('${t}_topic', 0)") if $s->{partitions} > 1 && rows($t) =~ /was stored in a column that no longer had this name/;
+	settle($s);
 
 	my $expected = join q{}, map { '(' . join(',', @{$_}{ 'id', map { $_->[1] } @{ $s->{columns} } }) . ')' } @{ $s->{rows} };
 	my $ingest = "SELECT FROM bifang.ingest('$t', @{[ pick(1, 100) ]}); " x @{ $s->{rows} };
@@ -91,7 +118,7 @@ sub try_history
 }
 
 srand($ENV{SEED} // 1);
-try_history($_) for 1 .. $ENV{HISTORIES} // 30;
+try_history($_) for 1 .. $ENV{HISTORIES} // 60;
 
 $session->quit;
 $node->stop;

@@ -59,6 +59,30 @@ for my $n (1, 3)
 	becomes($t, [ @whole, $whole[5] ], '(1)(2)(3)(4)(5)(6)', "a producer's repeat of the last row is no new snapshot");
 	becomes($t, [ @whole[ 2, 5 ] ], '(1)(2)(3)(4)(5)(6)', '... nor is that of a batch');
 
+	# Each run of a connector has its own position, and marks its rows so.
+	my $lsn = 0;
+	my $run = sub {
+		my @rows = @_;
+		$lsn += 100;
+		$_->[1] =~ s/"source": \{/$&"lsn": $lsn, / for @rows;
+		return @rows;
+	};
+	my $with_version = sub { return map { [ $_->[0], $_->[1] =~ s/"source": \{/$&"version": "3", /r, $_->[2] ] } @_; };
+	becomes($t, [ $run->($snapshot->(1, 2)), $run->($last->(3)) ], '(3)', 'a snapshot of one row follows one that was given up');
+	send_to($t, $run->($snapshot->(4, 5)));
+	sql($ingest);
+	becomes($t, [ $run->($last->(6)) ], '(6)', '... which was ingested');
+	becomes($t, [ $with_version->($run->($snapshot->(1)), $run->($last->(3))) ], '(3)', '... or had only its first row');
+	becomes($t, [ $with_version->($run->($snapshot->(1), $last->(3))) ], '(1)(3)', 'two rows with one position are one snapshot');
+	my @counted = map { $run->($_) } $snapshot->(1, 2, 4), $last->(3);
+	becomes($t, [ $with_version->(@counted[ 0, 1, 1, 2, 3 ]) ], '(1)(2)(3)(4)', 'so are rows that each have their own');
+	fed("given_up$n", $n, 'id int', 'id', q{, value 'json', envelope 'debezium'});
+	send_to("given_up$n", $run->($snapshot->(1, 2)), $run->($last->(3)));
+	like(rows("given_up$n"), qr/another snapshot of the source begins/, 'without the option, the second snapshot stops the feed');
+	fed("again$n", $n, 'id int', 'id', q{, value 'json', envelope 'debezium', snapshots 'replace'});
+	send_to("again$n", $run->(map { $seen->('r', $_, 'true') } 1, 2), $run->($seen->('r', 3, 'true'), $last->(4)));
+	like(rows("again$n"), $n == 1 ? qr/^\(3\)\(4\)$/ : qr/has no first row/, 'a connector that marks no first row starts again');
+
 	fed("unmarked$n", $n, 'id int', 'id', q{, value 'json', envelope 'debezium', snapshots 'replace'});
 	becomes("unmarked$n", [ map { $seen->('r', $_, 'true') } 1, 2 ], '(1)(2)', 'a connector that marks no first row marks no last one either');
 	fed("lone$n", $n, 'id int', 'id', q{, value 'json', envelope 'debezium', snapshots 'replace'});
