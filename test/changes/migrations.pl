@@ -153,6 +153,38 @@ sub migrate
 	return compare($s, $statement);
 }
 
+sub reuse_name
+{
+	my ($s) = @_;
+	my $statement = 'DROP COLUMN quantity, ADD quantity int';
+
+	$s->{run}->("ALTER TABLE orders $statement; UPDATE orders SET quantity = 4");
+	catch_up($s);
+	for my $table (map { "$s->{name}_$_" } qw(late early))
+	{
+		sql("ALTER TABLE $table $statement");
+		like(($node->psql('postgres', "TABLE $table"))[2], qr/do not tell when the name quantity passed/, "$table stops after $statement");
+	}
+	stop_engine($s->{engine});
+	begin_snapshot($s);
+	return compare($s, 'the snapshot that its hint asks for');
+}
+
+# Only the first two rows of a snapshot reach the topic.
+sub give_up_snapshot
+{
+	my ($s) = @_;
+
+	stop_engine($s->{engine});
+	$s->{engine} = start_engine($s->{name}, $s->{port}, $s->{name}, @settings);
+	await_engine($s->{engine}, '"snapshot":"last"');
+	sql("COPY $s->{name}_raw FROM STDIN;\n" . join(q{}, (engine_records($s->{engine}, 'orders'))[ 0, 1 ]) . "\\.\n");
+	stop_engine($s->{engine});
+	$s->{run}->("DELETE FROM orders WHERE $s->{key} <> $next_id");
+	is(scalar begin_snapshot($s), 1, 'the source has one row');
+	return compare($s, 'a snapshot of one row after one that was given up');
+}
+
 for my $name (qw(postgres mariadb))
 {
 	my $s = { %{ $sources{$name} }, name => $name, key => 'id' };
@@ -175,6 +207,8 @@ for my $name (qw(postgres mariadb))
 	write_rows($s);
 	catch_up($s);
 	compare($s, 'TRUNCATE');
+	reuse_name($s);
+	give_up_snapshot($s);
 	stop_engine($s->{engine});
 }
 ok($node->poll_query_until('postgres', q{SELECT count(*) = 0 FROM bifang.lag WHERE alert = 'stopped'}), 'no feed is left stopped');
