@@ -36,7 +36,7 @@ my $bootstrap = "CREATE DATABASE mysql;\nUSE mysql;\nSET \@auth_root_socket = NU
 IPC::Run::run([ @server, '--bootstrap' ], \$bootstrap, '&>', "$dir/bootstrap.log") or BAIL_OUT(slurp_file("$dir/bootstrap.log"));
 my $mariadb = IPC::Run::start([ @server, '--bind-address=127.0.0.1', "--port=$port", "--socket=$dir/socket", '--skip-name-resolve', '--log-bin=bin', '--binlog-format=ROW',
 	'--server-id=1' ], \undef, '&>', "$dir/server.log");
-END { local $? = $?; $mariadb->kill_kill if $mariadb; }
+END { local $?; $mariadb->kill_kill if $mariadb; }
 
 sub maria
 {
