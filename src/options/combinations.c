@@ -246,6 +246,7 @@ check_decoding(const BfTableOptions *o, BfRefusal *r)
 	const char *of_events = o->snapshots != BF_SNAPSHOTS_ERROR ? "snapshots"
 							: o->may_be_absent				   ? "may_be_absent"
 							: o->dropped_columns != NULL	   ? "dropped_columns"
+							: o->accept_reuse != NULL		   ? "accept_reuse"
 															   : NULL;
 
 	if (o->value == BF_VALUES_BYTES && o->key == BF_VALUES_BYTES &&

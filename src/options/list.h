@@ -147,9 +147,12 @@
 	  "event needs a column.") \
 	X(dropped_columns, "dropped_columns", TEXT, ON_TABLE, \
 	  NO_DEFAULT, ANYONE, CLUSTERS, \
-	  "The names of columns that only older change events have, each with the time of its DROP " \
-	  "and perhaps the source's. Semicolons stand between the columns. DROP COLUMN sets it on " \
-	  "a feed.") \
+	  "The names of columns that only older change events have, each with the time until which " \
+	  "it counts. Semicolons stand between the columns. DROP COLUMN sets it on a feed.") \
+	X(accept_reuse, "accept_reuse", INT8, ON_TABLE, \
+	  NO_DEFAULT, ANYONE, CLUSTERS, \
+	  "A time in milliseconds since 1970. Where change events do not show when a name passed to " \
+	  "another column, the lake table's ALTER counts if it was no later.") \
 	X(may_be_absent, "may_be_absent", BOOL, ON_TABLE, \
 	  VALUE("false"), ANYONE, CLUSTERS, \
 	  "Any member may be absent from a change event, as with a producer that leaves out NULLs. " \

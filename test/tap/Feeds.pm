@@ -7,7 +7,7 @@ use Test::More;
 use Lake;
 use Peer;
 
-our @EXPORT_OK = qw(start_feeds sql fed send_to rows becomes stops goes_on tell_time event);
+our @EXPORT_OK = qw(start_feeds sql fed send_to rows becomes stops goes_on accept_reuse event);
 
 my ($node, $session);
 
@@ -76,18 +76,13 @@ sub goes_on
 	return is(sql($statement) . rows($name) . ' ' . sql("SELECT FROM bifang.ingest('$name')") . rows("ONLY $name"), "$expected $expected", $what);
 }
 
-# Follows the hint about a name that has passed to another column, and returns 1 if there was one.
-# The source's time is a number, or a function of the lake table's time.
-sub tell_time
+# Runs the statement in the hint about a name that has passed to another column, and returns 1 if there was one.
+sub accept_reuse
 {
-	my ($name, $ms) = @_;
-	my ($option, $column, $member, $time) = (outcome($node, "TABLE $name"))[2] =~ /to option "(\w+)"(?: of column "(\w+)")? .* as in '(\w+), (\d+), </ or return 0;
-	my $options = $column ? "pg_attribute, pg_options_to_table(attfdwoptions) WHERE attname = '$column' AND attrelid" : 'pg_foreign_table, pg_options_to_table(ftoptions) WHERE ftrelid';
-	my $list = sql("SELECT option_value FROM $options = '${name}_topic'::regclass AND option_name = '$option'");
+	my ($name) = @_;
+	my ($statement) = (outcome($node, "TABLE $name"))[2] =~ /run (ALTER FOREIGN TABLE .*\)) instead/ or return 0;
 
-	$ms = $ms->($time) if ref $ms;
-	$list =~ s/\b$member, $time/$&, $ms/;
-	return sql("ALTER FOREIGN TABLE ${name}_topic " . ($column ? "ALTER $column" : q{}) . " OPTIONS (SET $option '$list')") || 1;
+	return sql($statement) || 1;
 }
 
 sub event

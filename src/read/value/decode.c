@@ -30,6 +30,7 @@ struct BfValueDecoder
 	int32_t *hiding;   /* the fields that are read, and may hide a member */
 	bool only_samples; /* values are parsed only for them, so one of each batch is enough */
 	BfiEvents events;  /* of changes */
+	bool gave_default; /* put_absent() has run for the current column */
 	bool gave_old_key; /* the last row was one, so the same event's row follows */
 	int32_t n_columns;
 	BfiMemberColumn *columns; /* the members that are looked at */
@@ -216,6 +217,7 @@ put_absent(BfValueDecoder *d, const BfiMemberColumn *c, int32_t row, BfError *er
 	const char *text = c->member->if_absent;
 	BfiPlace p = {&s->fallback, NULL};
 
+	d->gave_default = true;
 	BF_TRY(bfi_survey_absent(&d->survey, c, err));
 	if (c->member->absence_hint != NULL)
 	{
@@ -283,18 +285,22 @@ put_changed_row(BfValueDecoder *d, int32_t row, uint8_t *states, BfError *err)
 
 	for (const BfiMemberColumn *c = d->columns; c < d->columns + d->n_columns; c++)
 	{
+		uint8_t *state = &states[c->vector - d->vectors];
 		BfiPlace found = {0};
 		bool lacks = false;
 
 		if (d->spec->changes->n_key_columns > 0 &&
 			bfi_event_lacks(c, &lacks, &found, err) != BF_OK && err->code != BF_ERR_CORRUPT)
 			return err->code;
-		states[c->vector - d->vectors] |= lacks ? BF_MEMBER_UNCHANGED : 0;
+		*state |= lacks ? BF_MEMBER_UNCHANGED : 0;
 		is_partial |= lacks;
+		d->gave_default = false;
 		if (lacks)
 			bf_fill_begin(c->vector, row, false);
 		else
 			BF_TRY(put_column(d, c, found, row, err));
+		if (d->gave_default && (*state & BF_MEMBER_ABSENT) != 0)
+			*state |= BF_MEMBER_DEFAULTED;
 	}
 	if (d->report.judge != NULL)
 		d->report.judge->is_partial = is_partial;

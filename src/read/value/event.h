@@ -80,7 +80,9 @@ typedef enum BfEventMember
 	BF_MEMBER_PRESENT = 1,
 	BF_MEMBER_ABSENT = 2,
 	BF_MEMBER_UNCHANGED = 4, /* the row has BF_EVENT_PLACEHOLDER instead of the value */
-	BF_MEMBER_LOST_NAME = 8	 /* the column has since been dropped, or has passed this name on */
+	BF_MEMBER_LOST_NAME =
+		8, /* if present: its column has since been dropped, or passed the name on */
+	BF_MEMBER_DEFAULTED = 8 /* if absent: the event's own members lack it too */
 } BfEventMember;
 
 /* The upper bits of such a byte have the column's stage (member_names.h). */

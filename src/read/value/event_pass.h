@@ -43,9 +43,9 @@ bf_event_follows_old_key(const BfEventPass *p, int32_t partition, const BfEvent 
  * only the events' times tell where a snapshot ends.
  *
  * A snapshot of one row has no mark "first", and may follow one that was given up. But Debezium
- * gives all rows of a snapshot one position in the source's log. Other producers count their rows
- * there, so a new position only counts after two rows have shared the old one, or if Debezium's own
- * last row follows a first one.
+ * gives all rows of a snapshot one position in the source's log. Other producers may give each row
+ * its own. So a new position counts only after two rows have shared the old one, or if Debezium's
+ * own last row follows a first one.
  */
 typedef struct BfSnapshotPass
 {

@@ -10,7 +10,7 @@
  *   truncated@<partition>:<timestamp>:<lsn>:<event time>   the last truncate among partitions
  *   snapshot@<oldest>:<first>:<row>:<end>:<change>         the times of BfIngestSnapshot
  *   accepted@<first>                                       the snapshot that may lack its end
- *   positions@<position>:<time>:<row>:<the same again>     its BfSnapshotRuns
+ *   positions@<newest>:<previous>                          its BfSnapshotRuns, of three numbers
  *   columns@<stage>:<first>:<last>:<gap>:<id>:<id>...      BfWatchedColumns that differ only in
  *                                                          their ids; a place is five numbers
  *   keys@<partition>:<excess>:<hash>:<hash>...             for each partition with doubted keys
@@ -40,7 +40,8 @@ typedef struct BfSnapshotRun
 {
 	int64_t position;
 	int64_t latest_ns;
-	int64_t row; /* the hash of the only row's key, times 4, plus its BfEventSnapshot */
+	/* BF_SNAPSHOT_MANY_ROWS, or the hash of the only row's key, times 4, plus its mark. */
+	int64_t row;
 } BfSnapshotRun;
 
 /* The times of the oldest change event and of the latest of each kind, in nanoseconds; 0: none. */

@@ -56,13 +56,10 @@ is_listed(const BfMemberNames *m, const char *name)
 }
 
 static void
-add_name(BfMemberNames *m, int32_t column, char *text, int64_t until_ms, int64_t exact_ms)
+add_name(BfMemberNames *m, int32_t column, char *text, int64_t until_ms)
 {
-	m->names[m->n] = (BfMemberName){.text = text,
-									.column = column,
-									.stage = m->n - m->starts[column],
-									.until_ms = until_ms,
-									.exact_ms = exact_ms};
+	m->names[m->n] = (BfMemberName){
+		.text = text, .column = column, .stage = m->n - m->starts[column], .until_ms = until_ms};
 	m->n++;
 }
 
@@ -76,15 +73,14 @@ add_column(BfArena *a, BfMemberNames *m, int32_t column, BfError *err)
 
 	for (int32_t i = n_items; i-- > 0;)
 		if (time_in(items[i]) == BF_NO_TIME)
-			add_name(m, column, items[i], time_in(items[i + 1]),
-					 time_in(items[i + 1]) < BF_NO_TIME ? time_in(items[i + 2]) : BF_NO_TIME);
+			add_name(m, column, items[i], time_in(items[i + 1]));
 	if (is_dropped(m, column) || !m->spec->members[column].is_named)
 		return BF_OK;
 	own = m->spec->schema.fields[column].name;
 	if (n_items == 0 && !is_listed(m, own))
 		return BF_OK;
 	BF_TRY_PTR(a, copy, bf_arena_strdup(a, own), err);
-	add_name(m, column, copy, INT64_MAX, BF_NO_TIME);
+	add_name(m, column, copy, INT64_MAX);
 	return BF_OK;
 }
 
@@ -189,32 +185,12 @@ apply_rules(BfMemberNames *m, const BfMemberName *name)
 typedef enum Attempt
 {
 	WITH_ALL_RULES,
-	WITHOUT_TIMES, /* but with the exact ones */
-	WITHOUT_TIES,  /* of rule 4, only a later time in the source counts */
+	WITHOUT_TIMES,
+	WITHOUT_TIES, /* of rule 4, only a later time in the source counts */
 	WITHOUT_ORDER
 } Attempt;
 
-/* Rule 5. The lake table's time of a later name gives way to an exact one. */
-static void
-apply_times(BfMemberNames *m, const BfEventPlace *at, Attempt attempt)
-{
-	int32_t settled = -1; /* the column that may still have an earlier name */
-
-	for (const BfMemberName *name = m->names; name < m->names + m->n; name++)
-	{
-		const bool is_exact = name->exact_ms < BF_NO_TIME;
-
-		if (is_exact && at->source_ms <= name->exact_ms)
-			settled = name->column;
-		else if (name->until_ms < BF_NO_TIME && at->source_ms > bf_member_name_lost_ms(name) &&
-				 (is_exact || name->column != settled) &&
-				 (attempt == WITH_ALL_RULES || name->next == NULL ||
-				  (attempt == WITHOUT_TIMES && is_exact)))
-			(void) advance(m, name->column, name->stage + 1);
-	}
-}
-
-/* Rule 4. */
+/* The rules 4 and 5. */
 static void
 begin_stages(BfMemberNames *m, const BfEventPlace *at, Attempt attempt)
 {
@@ -230,6 +206,10 @@ begin_stages(BfMemberNames *m, const BfEventPlace *at, Attempt attempt)
 				 (attempt == WITHOUT_TIES && at->source_ms > known[stage].first.source_ms)))
 				m->stages[column] = stage;
 	}
+	for (const BfMemberName *name = m->names; name < m->names + m->n; name++)
+		if (name->until_ms < BF_NO_TIME && at->source_ms > name->until_ms &&
+			(attempt == WITH_ALL_RULES || name->next == NULL))
+			(void) advance(m, name->column, name->stage + 1);
 }
 
 /* Applies the rules 1 to 3. Returns true if each of the row's known names then has its column. */
@@ -255,23 +235,11 @@ place_names(BfMemberNames *m)
 	return true;
 }
 
-/* Up to an exact time, the next owner lacks the name. Its column may have lost it earlier. */
-static bool
-keeps_exact_times(const BfMemberNames *m, const BfEventPlace *at)
-{
-	for (const BfMemberName *name = m->names; name < m->names + m->n; name++)
-		if (name->exact_ms < BF_NO_TIME && at->source_ms <= name->exact_ms && name->next != NULL &&
-			m->stages[name->next->column] >= name->next->stage)
-			return false;
-	return true;
-}
-
 static bool
 try_to_choose(BfMemberNames *m, const BfEventPlace *at, Attempt attempt)
 {
 	begin_stages(m, at, attempt);
-	apply_times(m, at, attempt);
-	return place_names(m) && (attempt != WITH_ALL_RULES || keeps_exact_times(m, at));
+	return place_names(m);
 }
 
 void
@@ -342,26 +310,31 @@ has_owner(const BfMemberNames *m, const BfMemberName *name)
 	return name != NULL;
 }
 
-/* The notes tell which names the event at that place had. */
+/* Sets the stages and the row's names as the notes have them for the event at that place. */
+static void
+recall_row(BfMemberNames *m, BfWatchedColumn *const *notes, const BfEventPlace *at)
+{
+	for (int32_t column = 0; column < m->n_columns; column++)
+		m->stages[column] = stage_at(m, notes, column, at);
+	for (BfMemberName *name = m->names; name < m->names + m->n; name++)
+		name->is_in_row = has_owner(m, name);
+}
+
 static bool
 could_belong_to(BfMemberNames *m, BfWatchedColumn *const *notes, const BfMemberName *owner,
 				const BfEventPlace *at, const BfEventPlace *next)
 {
 	bool fits;
 
-	for (int32_t column = 0; column < m->n_columns; column++)
-		m->stages[column] = stage_at(m, notes, column, at);
-	for (BfMemberName *name = m->names; name < m->names + m->n; name++)
-		name->is_in_row = has_owner(m, name);
+	recall_row(m, notes, at);
 	(void) advance(m, owner->column, owner->stage);
-	fits = place_names(m) && keeps_exact_times(m, at) &&
-		   bf_member_names_held(m, owner->column) == owner;
+	fits = place_names(m) && bf_member_names_held(m, owner->column) == owner;
 	for (int32_t column = 0; fits && column < m->n_columns; column++)
 		fits = fits_rows(m, notes, column, next);
 	return fits;
 }
 
-/* Between two dropped columns, it makes no difference. */
+/* No row shows which of two dropped columns had a member. */
 bool
 bf_member_names_is_ambiguous(BfMemberNames *m, BfWatchedColumn *const *notes,
 							 const BfMemberName *name, const BfEventPlace *next)
@@ -372,4 +345,14 @@ bf_member_names_is_ambiguous(BfMemberNames *m, BfWatchedColumn *const *notes,
 			could_belong_to(m, notes, owner, &notes[name->column][name->stage].last, next))
 			return true;
 	return false;
+}
+
+bool
+bf_member_names_could_keep(BfMemberNames *m, BfWatchedColumn *const *notes,
+						   const BfMemberName *name, const BfEventPlace *at)
+{
+	recall_row(m, notes, at);
+	for (int32_t column = 0; column < m->n_columns; column++)
+		m->stages[column] = BF_STAGE_UNBORN;
+	return place_names(m) && bf_member_names_held(m, name->column) == name;
 }

@@ -10,8 +10,7 @@
  *   2. If a column has got a name, the earlier owners of that name have lost it.
  *   3. A change event has each column that exists, unless the column `may_be_absent`.
  *   4. A column never returns to a stage that an earlier event had left (source_columns.h).
- *   5. After the time that is listed behind a name, its column has lost it. That is the time of the
- *      lake table's ALTER. The owner can add a second one, which is the source's, and is exact.
+ *   5. After the time that is listed behind a name, its column has lost it.
  *
  * A lake table can be altered before its source, and a connector can send old events again. So a
  * row that breaks rule 1 is tried without rule 5, and then without rule 4, unless its source's
@@ -37,19 +36,11 @@ typedef struct BfMemberName
 	int32_t column;
 	int32_t stage;
 	int64_t until_ms; /* BF_NO_TIME or more: no time is listed */
-	int64_t exact_ms; /* the second time, or BF_NO_TIME */
 	/* The same name with its previous and its next owner; NULL: there is none. */
 	const struct BfMemberName *previous;
 	const struct BfMemberName *next;
 	bool is_in_row;
 } BfMemberName;
-
-/* The time of rule 5. */
-static inline int64_t
-bf_member_name_lost_ms(const BfMemberName *name)
-{
-	return name->exact_ms < BF_NO_TIME ? name->exact_ms : name->until_ms;
-}
 
 /* The columns are a spec's fields, and then its dropped columns. */
 typedef struct BfMemberNames
@@ -82,5 +73,8 @@ extern bool bf_member_names_is_taken(const BfMemberNames *m, int32_t column);
  */
 extern bool bf_member_names_is_ambiguous(BfMemberNames *m, BfWatchedColumn *const *notes,
 										 const BfMemberName *name, const BfEventPlace *next);
+/* Would the event at that place have `name` for its column, but for rule 5? Changes `stages`. */
+extern bool bf_member_names_could_keep(BfMemberNames *m, BfWatchedColumn *const *notes,
+									   const BfMemberName *name, const BfEventPlace *at);
 
 #endif

@@ -80,6 +80,15 @@ bf_column_watch_begin(BfArena *a, BfValueSpec *spec, const BfIngestPast *past, B
 	return BF_OK;
 }
 
+bool
+bf_column_watch_is_unseen(const BfColumnWatch *w, int32_t column)
+{
+	const BfWatchedColumn *c = w->columns[column];
+
+	return c != NULL && c->first.next_offset == 0 && c->gap.next_offset == 0 &&
+		   c[bf_member_names_last_stage(&w->names, column)].first.next_offset == 0;
+}
+
 /* Returns the first event of any stage after that one; all zero if there is none. */
 static BfEventPlace
 end_of_stage(const BfColumnWatch *w, int32_t column, int32_t stage)
@@ -102,7 +111,7 @@ bf_column_watch_may_learn(const BfColumnWatch *w, bool was_caught_up)
 		newest_ms = BF_MAX(newest_ms, w->notes[i].last.source_ms);
 	for (const BfMemberName *name = w->names.names; name < w->names.names + w->names.n; name++)
 		if (w->columns[name->column] != NULL && name->until_ms < BF_NO_TIME &&
-			newest_ms - BF_EVENT_DISORDER_MS <= bf_member_name_lost_ms(name) &&
+			newest_ms - BF_EVENT_DISORDER_MS <= name->until_ms &&
 			(name->next != NULL || end_of_stage(w, name->column, name->stage).next_offset == 0))
 			return true;
 	return false;
@@ -149,7 +158,9 @@ refuse_drop(BfColumnWatch *w, int32_t column, BfError *err)
 			 (long long) gap->next_offset - 1,
 			 spec->members[column].is_named ? spec->schema.fields[column].name
 											: spec->members[column].path);
-	return bfi_hinted(err, BF_DROPPED_COLUMN_HINT);
+	return bfi_hinted(err, "Drop or rename the column of the lake table as in its source. If the "
+						   "source still has the column, or to keep it, set the feed's column "
+						   "option \"may_be_absent\".");
 }
 
 BfStatus
@@ -205,32 +216,21 @@ bf_column_watch_truncate(BfColumnWatch *w, const BfEventPlace *at)
 	}
 }
 
-const BfMemberName *
-bf_column_watch_misplaced(const BfColumnWatch *w)
-{
-	for (const BfMemberName *name = w->names.names; name < w->names.names + w->names.n; name++)
-	{
-		const BfEventPlace end = end_of_stage(w, name->column, name->stage);
-		const BfEventPlace *last = last_with(w, name);
-
-		if (last != NULL && name->next->column != name->column &&
-			(bf_event_place_follows(last, &end) || last->source_ms > name->exact_ms))
-			return name;
-	}
-	return NULL;
-}
-
 /* If the last event with a name is the earlier column's, so are those before it. */
-const BfMemberName *
-bf_column_watch_ambiguous(BfColumnWatch *w)
+BfNameDoubt
+bf_column_watch_judge(BfColumnWatch *w, const BfMemberName *name)
 {
-	for (const BfMemberName *name = w->names.names; name < w->names.names + w->names.n; name++)
-	{
-		const BfEventPlace end = end_of_stage(w, name->column, name->stage);
+	const BfEventPlace end = end_of_stage(w, name->column, name->stage);
+	const BfEventPlace *last = last_with(w, name);
 
-		if (last_with(w, name) != NULL &&
-			bf_member_names_is_ambiguous(&w->names, w->columns, name, &end))
-			return name;
-	}
-	return NULL;
+	if (name->next == NULL || name->until_ms >= BF_NO_TIME)
+		return BF_NAME_CLEAR;
+	if (last == NULL)
+		return end.next_offset > 0 && bf_member_names_could_keep(&w->names, w->columns, name, &end)
+				   ? BF_NAME_UNSEEN
+				   : BF_NAME_CLEAR;
+	if (name->next->column != name->column && bf_event_place_follows(last, &end))
+		return BF_NAME_MISPLACED;
+	return bf_member_names_is_ambiguous(&w->names, w->columns, name, &end) ? BF_NAME_AMBIGUOUS
+																		   : BF_NAME_CLEAR;
 }

@@ -12,16 +12,12 @@
  *
  * If a name passes to another column with no event between the steps, as in DROP v, ADD v, the rows
  * look the same before and after. The feed then stops until a truncate has removed the rows in
- * doubt, or the owner has listed the source's time.
+ * doubt, or the owner has accepted the lake table's time.
  */
 #ifndef BF_READ_VALUE_SOURCE_COLUMNS_H
 #define BF_READ_VALUE_SOURCE_COLUMNS_H
 
 #include "read/value/member_names.h"
-
-#define BF_DROPPED_COLUMN_HINT                                                                   \
-	"Drop or rename the column of the lake table as in its source. If the source still has the " \
-	"column, or to keep it, set the feed's column option \"may_be_absent\"."
 
 /* The id of a lake table's column in BfIngestPast. `dropped_ms` is the time of its DROP, or else 0.
  * An id is never 0, and is the same in every release. */
@@ -43,6 +39,8 @@ typedef struct BfColumnWatch
 /* Takes from `past` what earlier events have shown, and gives it to the spec. */
 extern BfStatus bf_column_watch_begin(BfArena *a, BfValueSpec *spec, const BfIngestPast *past,
 									  BfColumnWatch *out, BfError *err) BF_MUST_CHECK;
+/* Has no event told anything of the column? */
+extern bool bf_column_watch_is_unseen(const BfColumnWatch *w, int32_t column);
 /* Can a pass that only learns change what the decoder reads? */
 extern bool bf_column_watch_may_learn(const BfColumnWatch *w, bool was_caught_up);
 /* `states` are the bytes behind the change. Fails with BF_ERR_VALUE at a dropped column. */
@@ -50,10 +48,17 @@ extern BfStatus bf_column_watch_note(BfColumnWatch *w, int32_t partition, const 
 									 const uint8_t *states, BfError *err) BF_MUST_CHECK;
 /* The table was emptied at that place, so no earlier event is in doubt. Call it after the pass. */
 extern void bf_column_watch_truncate(BfColumnWatch *w, const BfEventPlace *at);
-/* Returns a name that an ingested event had after its column had lost it, or NULL. */
-extern const BfMemberName *bf_column_watch_misplaced(const BfColumnWatch *w);
-/* Returns a name of which the events do not tell when it passed to another column, or NULL. */
-extern const BfMemberName *bf_column_watch_ambiguous(BfColumnWatch *w);
+
+/* What the notes tell of a name that has passed to another column. */
+typedef enum BfNameDoubt
+{
+	BF_NAME_CLEAR,
+	BF_NAME_UNSEEN,	   /* no event has it for the earlier column, but the first one might */
+	BF_NAME_AMBIGUOUS, /* the last event that has it for that column might be the later one's */
+	BF_NAME_MISPLACED  /* an ingested event had it after that column had lost it */
+} BfNameDoubt;
+
+extern BfNameDoubt bf_column_watch_judge(BfColumnWatch *w, const BfMemberName *name);
 
 static inline BfEventPlace
 bf_event_place(int32_t partition, const BfEvent *change)

@@ -22,8 +22,8 @@
 	"Add or rename the columns of the lake table as in its source, or list the members in option " \
 	"\"ignored_members\"."
 #define LATE_DROP_HINT                                                                            \
-	UNREAD_HINT " If the source has dropped a column later than the lake table, add the time of " \
-				"that DROP behind the lake table's in option \"dropped_columns\" instead."
+	UNREAD_HINT " If the source has dropped a column later than the lake table, put the time of " \
+				"that DROP behind its name in option \"dropped_columns\" instead."
 
 static bool
 is_named(const char *name, BfView member)
@@ -171,8 +171,7 @@ static bool
 awaits_drop(const BfiSurvey *s)
 {
 	for (const BfMemberName *name = s->names.names; name < s->names.names + s->names.n; name++)
-		if (name->is_in_row && name->next == NULL &&
-			s->place.source_ms > bf_member_name_lost_ms(name))
+		if (name->is_in_row && name->next == NULL && s->place.source_ms > name->until_ms)
 			return true;
 	return false;
 }

@@ -78,6 +78,35 @@ list_with_time(const char *list, const char *name, int64 time_ms)
 	return rest;
 }
 
+/* Returns false if the feed has no change events, or its table no lake table yet. */
+static bool
+lock_state(const BifangOptions *feed, BifangFeedState *state)
+{
+	BifangOptions table;
+	BifangLakeTable row;
+
+	bifang_options_get(bifang_feed_target_oid(feed), &table);
+	if (feed->envelope == BF_ENVELOPE_NONE || !bifang_options_own(&table) ||
+		!bifang_catalog_lookup(&table, SnapshotSelf, &row))
+		return false;
+	(void) bifang_lock_feeds(row.id, true);
+	*state = bifang_feed_state(row.id, feed->topic, NULL);
+	return true;
+}
+
+/* The next ingest checks the new names even if no record waits. */
+static void
+ask_for_ingest(const BifangOptions *feed)
+{
+	BifangFeedState state;
+
+	if (!lock_state(feed, &state) || state.offsets == NULL || state.is_behind)
+		return;
+	state.is_behind = true;
+	bifang_feed_state_store(&state);
+	CommandCounterIncrement();
+}
+
 /* In later records, the name is that of this column, and no longer that of another. */
 static void
 take_name(Oid feed, AttrNumber taker, const char *name)
@@ -124,17 +153,11 @@ rename_in_mark(const BifangOptions *feed, const char *column, const char *new_na
 {
 	const uint32 id = bf_source_column_id(bifang_to_utf8(column), 0);
 	const uint32 new_id = bf_source_column_id(bifang_to_utf8(new_name), dropped_ms);
-	BifangOptions table;
-	BifangLakeTable row;
 	BifangFeedState state;
 	BifangFeedMark mark;
 
-	bifang_options_get(bifang_feed_target_oid(feed), &table);
-	if (feed->envelope == BF_ENVELOPE_NONE || !bifang_options_own(&table) ||
-		!bifang_catalog_lookup(&table, SnapshotSelf, &row))
+	if (!lock_state(feed, &state))
 		return;
-	(void) bifang_lock_feeds(row.id, true);
-	state = bifang_feed_state(row.id, feed->topic, NULL);
 	mark = bifang_feed_mark_parse(state.offsets, feed->topic);
 	if (mark.past.n_columns == 0)
 		return;
@@ -189,6 +212,7 @@ bifang_feed_columns_take_name(Oid relid, const char *column, const char *new_nam
 		take_name(feed->relid, get_attnum(feed->relid, column), new_name);
 		take_ignored_name(feed, new_name);
 		rename_in_mark(feed, column, new_name, 0);
+		ask_for_ingest(feed);
 	}
 }
 
@@ -252,6 +276,7 @@ follow_new_column(const AlterTableStmt *command, Relation table, AttrNumber attn
 			bifang_add_column_option(feed->relid, in_feed, "if_absent", value);
 		CommandCounterIncrement();
 		take_name(feed->relid, in_feed, column);
+		ask_for_ingest(feed);
 	}
 }
 

@@ -13,6 +13,7 @@
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/sql.h"
 
 void
 bifang_event_columns_watch(BifangEventColumns *c, BifangScan *scan)
@@ -26,17 +27,26 @@ bifang_event_columns_watch(BifangEventColumns *c, BifangScan *scan)
 void
 bifang_event_columns_begin(BifangEventColumns *c)
 {
-	for (int32 f = 0; f < c->watch.names.spec->schema.n_fields; f++)
-	{
-		const BfWatchedColumn *known = c->watch.columns[f];
-
-		if (known != NULL && known->first.next_offset == 0 && known->gap.next_offset == 0 &&
-			bf_member_names_is_always_sent(&c->watch.names, f))
-			c->unseen = bms_add_member(c->unseen, f);
-	}
+	for (int32 column = 0; column < c->watch.names.n_columns; column++)
+		if (bf_column_watch_is_unseen(&c->watch, column))
+			c->unseen = bms_add_member(c->unseen, column);
 }
 
 /* ---- the stored rows ---- */
+
+static bool
+has_stored_row(const BifangEventColumns *c)
+{
+	const BifangScratch scratch = bifang_scratch_begin("bifang stored rows");
+	BifangScan *scan = bifang_scan_new(CurrentMemoryContext, c->table, NIL, NULL, NULL);
+	bool found;
+
+	bifang_scan_read_as(scan, c->feed->userid);
+	found = bifang_scan_fill(scan, c->snap);
+	bifang_scan_stop(scan);
+	bifang_scratch_end(scratch);
+	return found;
+}
 
 static bool
 are_equal(Form_pg_attribute att, TypeCacheEntry *type, Datum a, Datum b)
@@ -85,6 +95,7 @@ has_other_value(const BifangEventColumns *c, Form_pg_attribute att, NullableDatu
 	return found;
 }
 
+/* ADD COLUMN sets "if_absent", because older events are known to lack its member. */
 static void
 check_stored_rows(const BifangEventColumns *c, const BifangColumn *column, int32 partition,
 				  const BfEvent *change)
@@ -92,14 +103,21 @@ check_stored_rows(const BifangEventColumns *c, const BifangColumn *column, int32
 	const int32 row = bifang_scan_slice(c->scan)->row;
 	Form_pg_attribute att =
 		TupleDescAttr(RelationGetDescr(c->table), c->attnums[column->attnum] - 1);
+	BifangColumnOptions options;
 
-	if (has_other_value(c, att, (NullableDatum){column->values[row], column->isnull[row]}))
-		ereport(ERROR,
-				(errcode(ERRCODE_DATA_EXCEPTION),
-				 errmsg("\"%s-%d\": bad record at offset " INT64_FORMAT ": the change event lacks "
-						"the member %s, for which stored rows have values",
-						c->feed->topic, partition, (int64) change->entry, NameStr(att->attname)),
-				 errhint("%s", BF_DROPPED_COLUMN_HINT)));
+	bifang_column_options_get(c->feed->relid, column->attnum, &options);
+	if (options.if_absent == NULL &&
+		has_other_value(c, att, (NullableDatum){column->values[row], column->isnull[row]}))
+		ereport(
+			ERROR,
+			(errcode(ERRCODE_DATA_EXCEPTION),
+			 errmsg("\"%s-%d\": bad record at offset " INT64_FORMAT ": the change event lacks "
+					"the member %s, for which stored rows have values",
+					c->feed->topic, partition, (int64) change->entry, NameStr(att->attname)),
+			 errhint("If the source has dropped or renamed the column, do so in the lake table. "
+					 "If it has added the column later, give its default in the feed's column "
+					 "option \"if_absent\". If only the lake table has it, set the column "
+					 "option \"may_be_absent\".")));
 }
 
 /* ---- a pass ---- */
@@ -108,6 +126,7 @@ void
 bifang_event_columns_note(BifangEventColumns *c, int32 partition, const BfEvent *change,
 						  const uint8 *states)
 {
+	const int defaulted = BF_MEMBER_ABSENT | BF_MEMBER_DEFAULTED;
 	int32 n;
 	const BifangColumn *columns = bifang_scan_columns(c->scan, &n);
 	BfError err;
@@ -120,15 +139,19 @@ bifang_event_columns_note(BifangEventColumns *c, int32 partition, const BfEvent 
 			&err, psprintf("%s-%d", bifang_to_utf8(c->feed->topic), c->watch.bad_partition));
 		bifang_report(&err);
 	}
-	if (bms_is_empty(c->unseen) || c->watch.names.spec->only_surveys)
+	if (bms_is_empty(c->unseen) || c->watch.names.spec->only_surveys || c->emptied.next_offset > 0)
 		return;
 	for (const BifangColumn *column = columns; column < columns + n - 1; column++)
-		if (column->kind == BIFANG_FROM_FIELD && (states[column->number] & BF_MEMBER_ABSENT) != 0 &&
-			bms_is_member(column->number, c->unseen))
-		{
-			c->unseen = bms_del_member(c->unseen, column->number);
-			check_stored_rows(c, column, partition, change);
-		}
+	{
+		const int32 f = column->number;
+
+		if (column->kind != BIFANG_FROM_FIELD || (states[f] & defaulted) != defaulted ||
+			!bms_is_member(f, c->unseen) || bms_is_member(f, c->compared) ||
+			!bf_member_names_is_always_sent(&c->watch.names, f))
+			continue;
+		c->compared = bms_add_member(c->compared, f);
+		check_stored_rows(c, column, partition, change);
+	}
 }
 
 void
@@ -151,56 +174,69 @@ bifang_event_columns_keep(BifangEventColumns *c)
 
 /* ---- doubts ---- */
 
+/* Stored rows stand for events that have a name for its earlier column. */
+static BfNameDoubt
+judge_name(BifangEventColumns *c, const BfMemberName *name)
+{
+	BfNameDoubt doubt;
+
+	if (c->feed->accept_reuse != NULL && name->until_ms <= pg_strtoint64(c->feed->accept_reuse))
+		return BF_NAME_CLEAR;
+	doubt = bf_column_watch_judge(&c->watch, name);
+	if (doubt != BF_NAME_UNSEEN)
+		return doubt;
+	return bms_is_member(name->column, c->unseen) && c->emptied.next_offset == 0 &&
+				   has_stored_row(c)
+			   ? BF_NAME_AMBIGUOUS
+			   : BF_NAME_CLEAR;
+}
+
 static ErrorData *
 misplaced_error(const BifangEventColumns *c, const BfMemberName *name)
 {
-	const BfEventPlace *last = &c->watch.columns[name->column][name->stage].last;
-
 	return BIFANG_NEW(
 		ErrorData, .sqlerrcode = ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
-		.message = psprintf("\"%s-%d\": the member %s at offset " INT64_FORMAT " was stored in a "
-							"column that no longer had this name",
-							c->feed->topic, (int) last->partition, bifang_shown(name->text),
-							(int64) last->next_offset - 1),
-		.detail = pstrdup("The event was ingested before the time of that change was known."),
-		.hint = pstrdup("Rewind the feed to before the source's change with bifang.seek_feed(), or "
-						"take another snapshot."));
+		.message = psprintf("the member %s of topic \"%s\" was stored in a column that no longer "
+							"had this name",
+							bifang_shown(name->text), c->feed->topic),
+		.detail = pstrdup("Its event has overtaken one of another partition."),
+		.hint = pstrdup("Rewind all partitions to offset 0 with bifang.seek_feed(), or take a new "
+						"snapshot of the source, with snapshots 'replace'."));
 }
 
 static ErrorData *
 ambiguous_error(const BifangEventColumns *c, const BfMemberName *name)
 {
-	const BfSchema *schema = &c->watch.names.spec->schema;
-	const char *member = bifang_shown(name->text);
-	const char *option = name->column < schema->n_fields
-							 ? psprintf("\"former_names\" of column \"%s\"",
-										bifang_shown(schema->fields[name->column].name))
-							 : "\"dropped_columns\"";
-
 	return BIFANG_NEW(
 		ErrorData, .sqlerrcode = ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
 		.message = psprintf("the events of topic \"%s\" do not tell when the name %s passed to "
 							"another column",
-							c->feed->topic, member),
-		.detail = pstrdup("Their rows have the same members before and after that change."),
-		.hint =
-			psprintf("Take another snapshot of the source, with snapshots 'replace'. Or add the "
-					 "time of the source's change to option %s of \"%s\", as in "
-					 "'%s, " INT64_FORMAT ", <milliseconds since 1970>'.",
-					 option, get_rel_name(c->feed->relid), quote_identifier(member),
-					 (int64) name->until_ms));
+							c->feed->topic, bifang_shown(name->text)),
+		.detail = pstrdup("Their members would fit either column."),
+		.hint = psprintf("Take a new snapshot of the source, with snapshots 'replace'. If no row "
+						 "has changed between the source's ALTER and the lake table's, run ALTER "
+						 "FOREIGN TABLE %s OPTIONS (%s accept_reuse '" INT64_FORMAT "') instead.",
+						 bifang_qualified_name(c->feed->relid),
+						 c->feed->accept_reuse != NULL ? "SET" : "ADD", (int64) name->until_ms));
 }
 
+/* The error is about the latest name in doubt, whose time covers the others. */
 ErrorData *
 bifang_event_columns_end(BifangEventColumns *c)
 {
-	const BfMemberName *name;
+	const BfMemberNames *m = &c->watch.names;
+	const BfMemberName *latest = NULL;
 
 	bf_column_watch_truncate(&c->watch, &c->emptied);
 	bifang_event_columns_keep(c);
-	name = bf_column_watch_misplaced(&c->watch);
-	if (name != NULL)
-		return misplaced_error(c, name);
-	name = bf_column_watch_ambiguous(&c->watch);
-	return name != NULL ? ambiguous_error(c, name) : NULL;
+	for (const BfMemberName *name = m->names; name < m->names + m->n; name++)
+	{
+		const BfNameDoubt doubt = judge_name(c, name);
+
+		if (doubt == BF_NAME_MISPLACED)
+			return misplaced_error(c, name);
+		if (doubt == BF_NAME_AMBIGUOUS && (latest == NULL || name->until_ms > latest->until_ms))
+			latest = name;
+	}
+	return latest != NULL ? ambiguous_error(c, latest) : NULL;
 }

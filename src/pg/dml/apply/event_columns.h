@@ -26,8 +26,9 @@ typedef struct BifangEventColumns
 
 	BifangScan *scan;
 	BfColumnWatch watch;
-	Bitmapset *unseen;	  /* the fields of which no event has told anything */
-	bool has_guessed;	  /* in any scan so far */
+	Bitmapset *unseen;	  /* the watch's columns of which no ingested event has told anything */
+	bool has_guessed;	  /* BfColumnWatch.has_guessed of any scan so far */
+	Bitmapset *compared;  /* those of them that were compared with the stored rows */
 	BfEventPlace emptied; /* the last truncate */
 } BifangEventColumns;
 
@@ -43,7 +44,7 @@ extern void
 bifang_event_columns_truncate(BifangEventColumns *c, int32 partition, const BfEvent *change);
 /* Copies the notes to `past`. */
 extern void bifang_event_columns_keep(BifangEventColumns *c);
-/* The same after the pass that counts. Returns an error if a member's column is in doubt. */
+/* Keeps the notes after the first pass. Returns an error if a member's column is in doubt. */
 extern ErrorData *bifang_event_columns_end(BifangEventColumns *c);
 
 #endif

@@ -381,14 +381,14 @@ take_change(Pass *p)
 	if (counts && e->feed->envelope != BF_ENVELOPE_NONE)
 		has_restarted =
 			bf_snapshot_note(&p->snapshots, c.partition, has_one_partition(p), &c.event);
-	if (!e->rereading)
-		bifang_event_columns_note(&p->columns, c.partition, &c.event, c.states);
 	counts = counts && !is_truncated(p, &c);
 	if (counts && kind == BF_EVENT_TRUNCATE && !p->reaches_back)
 		take_truncate(p, c.partition, &c.event, c.event.order, c.event.entry);
 	if (counts && c.event.snapshot != BF_SNAPSHOT_NONE && (!is_late || has_restarted) &&
 		!p->reaches_back)
 		take_snapshot(p, &c, has_restarted || verdict == BF_VERDICT_NEW_SNAPSHOT);
+	if (!e->rereading)
+		bifang_event_columns_note(&p->columns, c.partition, &c.event, c.states);
 	if (counts && bf_event_has_key(kind) && !p->met_truncate)
 		apply_change(p, &c);
 	p->seen.last_partition = c.partition;

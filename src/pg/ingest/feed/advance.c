@@ -169,7 +169,10 @@ take_and_write(BifangFeedRun *r, MemoryContext caller)
 	watch_records(r, &mark.past);
 	bifang_progress_phase(BIFANG_PHASE_TOPICS);
 	bifang_progress_total(offsets_of(r->intake), 0);
-	if (offsets_of(r->intake) > 0)
+	/* After an ALTER TABLE, the ingested events alone can stop a feed (dml/apply/event_columns.h).
+	 */
+	if (offsets_of(r->intake) > 0 ||
+		(stored.is_behind && r->statement == NULL && a->feed->envelope != BF_ENVELOPE_NONE))
 		is_all &= write_counted(r, ends);
 	if (r->needs_all)
 		return;

@@ -38,23 +38,17 @@ seek_of(FunctionCallInfo fcinfo)
 	return to;
 }
 
-/* Where the records come again, they tell of their keys and last columns again. Expired rows stay
- * away. */
+/* Where the records come again, they tell of their keys again. Only all of them together tell again
+ * which is a column's last event. Expired rows stay away. */
 static void
-keep_past(const BifangFeedMark *from, BifangFeedMark *to)
+keep_past(const BifangFeedMark *from, BifangFeedMark *to, bool is_whole)
 {
 	to->past.expired_before = from->past.expired_before;
 	to->past.expiry_rule = from->past.expiry_rule;
 	to->past.n_columns = from->past.n_columns;
 	to->past.columns = bifang_feed_past_copy(&from->past).columns;
-	for (int32 i = 0; i < to->past.n_columns; i++)
-	{
-		BfEventPlace *last = &to->past.columns[i].last;
-
-		if (last->partition < 0 || last->partition >= to->n ||
-			to->offsets[last->partition] < last->next_offset)
-			*last = (BfEventPlace){0};
-	}
+	for (int32 i = 0; is_whole && i < to->past.n_columns; i++)
+		to->past.columns[i].last = (BfEventPlace){0};
 	for (int32 p = 0; p < Min(from->past.n_trust, Min(from->n, to->n)); p++)
 		if (to->offsets[p] >= from->offsets[p])
 			*bifang_feed_trust(&to->past, p) = from->past.trust[p];
@@ -112,7 +106,7 @@ move_mark(Oid relid, int64 table_id, const BifangOptions *feed, const BifangFeed
 	BifangFeedState state;
 
 	bifang_kind_of(feed)->feed->seek(feed, to, &mark);
-	keep_past(&before, &mark);
+	keep_past(&before, &mark, to->offset == 0 && (to->partition < 0 || mark.n == 1));
 	/* One partition does not tell where a snapshot begins and ends. */
 	if (to->partition >= 0 && mark.n > 1)
 		mark.past.snapshot = before.past.snapshot;

@@ -70,7 +70,7 @@ for my $n (1, 3)
 
 	fed("loaded$n", $n, q{id int, v text DEFAULT 'x', own int DEFAULT 9, unused text}, 'id', $debezium);
 	sql("INSERT INTO loaded$n (id, v) VALUES (1, 'x'), (2, 'b'); SELECT FROM bifang.flush('loaded$n')");
-	stops("loaded$n", [ changes('"id": 3') ], $lacks, "loaded rows show a drop before the feed's first event");
+	stops("loaded$n", [ changes('"id": 3') ], qr/lacks the member v, for which stored rows.*HINT: .*dropped/s, "loaded rows show a drop before the feed's first event");
 	goes_on("loaded$n", "ALTER TABLE loaded$n DROP v", '(1,9,)(2,9,)(3,9,)', '... but not of a column that has only its default');
 	sql("UPDATE ONLY loaded$n SET own = 1");
 	becomes("loaded$n", [ changes('"id": 4') ], '(1,1,)(2,1,)(3,1,)(4,9,)', "... which is the lake table's own from then on");
@@ -90,7 +90,8 @@ fed('ahead', 3, 'id int, v text', 'id', $debezium);
 my @ahead = changes('"id": 1, "v": "old"', '"id": 2', '"id": 3, "v": "new"');
 becomes('ahead', [ @ahead[ 0, 2 ] ], '(1,old)(3,new)', "a new column's event overtakes the one that shows the drop");
 sql('ALTER TABLE ahead DROP v; ALTER TABLE ahead ADD v text');
-stops('ahead', [ $ahead[1] ], qr/member v at offset 0 was stored in a column that no longer.*HINT: .*seek_feed/s, '... which stops the feed');
+stops('ahead', [ $ahead[1] ], qr/member v of topic .* was stored in a column that no longer.*HINT: .*seek_feed/s, '... which stops the feed');
+like(sql(q{SELECT FROM bifang.seek_feed('ahead_topic', 0, partition => 0)}) . rows('ahead'), qr/was stored in a column/, '... also after a part is read again');
 goes_on('ahead', q{SELECT FROM bifang.seek_feed('ahead_topic', 0)}, '(1,)(2,)(3,new)', '... until it is rewound');
 
 fed('behind', 3, 'id int, v text', 'id', $debezium);
@@ -105,6 +106,19 @@ sql(q{INSERT INTO defaults VALUES (1); ALTER TABLE defaults ADD a json DEFAULT '
 	ADD e real DEFAULT 0.1, ADD f jsonb DEFAULT '{"b": 1.0}', ADD g timestamptz DEFAULT '2024-01-01 12:00:00.5+02', ADD h interval DEFAULT '1 mon', ADD i bytea DEFAULT 'i'});
 send_to('defaults', changes('"id": 2'));
 is(sql(q{SELECT count(*), count(DISTINCT (a::text, b, c, d, e, f, g, h, i)) FROM defaults}), '2|1', 'defaults show no drop');
+
+fed('envelope', 1, 'id int, op text, at bigint, whole jsonb', 'id', $debezium);
+sql(q{ALTER FOREIGN TABLE envelope_topic ALTER at OPTIONS (member 'source.ts_ms'), ALTER whole OPTIONS (member 'after'); INSERT INTO envelope VALUES (1, 'r', 1, '{}')});
+becomes('envelope', [ changes('"id": 2') ], qq{(1,r,1,{})(2,u,$clock,"{""id"": 2}")}, "nor do columns that read the event's own members");
+
+fed('replayed', 1, 'id int, v text', 'id', $debezium);
+sql(q{INSERT INTO replayed VALUES (1, 'x'), (2, 'b')});
+stops('replayed', [ changes('"id": 1', '"id": 2, "v": "b"') ], qr/lacks the member v.*HINT: .*"if_absent"/s, 'an event from before an ADD would take a loaded value away');
+goes_on('replayed', q{ALTER FOREIGN TABLE replayed_topic ALTER v OPTIONS (if_absent '"x"')}, '(1,x)(2,b)', "... so it needs the source's default");
+
+fed('emptied', 1, 'id int, own text', 'id', $debezium);
+sql(q{INSERT INTO emptied VALUES (1, 'a')});
+becomes('emptied', [ [ undef, '{"op": "t"}' ], changes('"id": 2') ], '(2,)', 'truncated rows show no drop');
 
 fed('required', 1, 'id int, v text NOT NULL', 'id', "$debezium, bad_records 'skip'");
 stops('required', [ changes('"id": 1, "v": "a"', '"id": 2') ], qr/v: .*no member.*HINT: +If the source has dropped/s, 'a NOT NULL column is told to go too, and nothing is skipped');

@@ -5,7 +5,7 @@ use MIME::Base64 qw(encode_base64);
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
-use Feeds qw(start_feeds sql fed send_to rows becomes stops goes_on tell_time event);
+use Feeds qw(start_feeds sql fed send_to rows becomes stops goes_on accept_reuse event);
 use Peer;
 
 my ($node, $session) = start_feeds('feed_migrations', timezone => 'UTC', 'bifang.worker_naptime' => 1);
@@ -51,7 +51,7 @@ send_to('again', changes('c', '{"id": 1, "v": 1}'));
 sql('ALTER TABLE again DROP v; SELECT pg_sleep(0.01)');
 stops('again', [ changes('c', '{"id": 2, "v": 2}') ], qr/offset 1: .*no column reads: v/, 'after its DROP, a member is a new one');
 
-# A record is sent either before the ALTER, or after it. Two histories do not show that, so the feed is told.
+# A record is sent either before the ALTER, or after it. Two histories do not show that, so it is accepted.
 sub reuses
 {
 	my ($name, $is_change, $columns, $before, $alter, $after, $expected, $what) = @_;
@@ -61,7 +61,7 @@ sub reuses
 	$send->(@{$before});
 	my $said = sql(join '; ', 'SELECT FROM pg_sleep(0.01)', (map { "ALTER TABLE $name $_" } @{$alter}), 'SELECT FROM pg_sleep(0.01)');
 	$send->(@{$after});
-	tell_time($name, sub { $_[0] }) if $name =~ /^(swapped1|readded)$/;
+	accept_reuse($name) if $name =~ /^(swapped1|readded)$/;
 	return goes_on($name, 'SELECT', $said . $expected, "$name: $what");
 }
 

@@ -1,5 +1,5 @@
 # A source adds, renames and drops columns with few names, and has an event after all or some steps. The lake table follows early or late, and ends equal.
-# Only where events are missing may the feed ask for the time of a step.
+# Only where events are missing may the feed ask for a snapshot.
 # HISTORIES=1000 SEED=7 for more and others.
 use strict;
 use warnings;
@@ -7,7 +7,7 @@ use Time::HiRes qw(sleep time);
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
-use Feeds qw(start_feeds sql fed send_to rows tell_time);
+use Feeds qw(start_feeds sql fed send_to rows);
 use Peer;
 
 my ($node, $session) = start_feeds('feed_random_migrations');
@@ -59,8 +59,24 @@ sub follow
 	for my $statement (@statements)
 	{
 		run($s, "ALTER TABLE $s->{name} $statement");
-		push @{ $s->{followed} }, time * 1000;
 		run($s, "SELECT bifang.ingest('$s->{name}', @{[ pick(1, 2, 100) ]})") if rand() < $eagerness;
+	}
+	return;
+}
+
+sub send_snapshot
+{
+	my ($s) = @_;
+	my @marks = ('first', ('true') x $#{ $s->{rows} });
+
+	$marks[-1] = 'last';
+	push @{ $s->{log} }, 'snapshot';
+	for my $row (@{ $s->{rows} })
+	{
+		my $members = join q{}, map { qq(, "$_->[0]": "$row->{$_->[1]}") } @{ $s->{columns} };
+
+		sleep 0.002;
+		send_to($s->{name}, [ undef, qq({"op": "r", "after": {"id": $row->{id}$members}, "source": {"snapshot": "@{[ shift @marks ]}"}, "ts_ms": @{[ int(time * 1000) ]}}), int rand $s->{partitions} ]);
 	}
 	return;
 }
@@ -69,20 +85,9 @@ sub follow
 sub settle
 {
 	my ($s) = @_;
-	my $of_source = sub { my ($ms) = @_; return $s->{altered}[ scalar grep { $_ < $ms } @{ $s->{followed} } ]; };
 
-	for (1 .. 20)
-	{
-		my $error = rows($s->{name});
-
-		push @{ $s->{log} }, $error;
-		if ($error =~ /was stored in a column that no longer had this name/ && ($s->{partitions} > 1 || $s->{is_quiet}))
-		{
-			run($s, "SELECT bifang.seek_feed('$s->{name}_topic', 0)");
-			next;
-		}
-		last if !$s->{is_quiet} || $error !~ /do not tell/ || !tell_time($s->{name}, $of_source);
-	}
+	run($s, "SELECT bifang.seek_feed('$s->{name}_topic', 0)") if $s->{partitions} > 1 && rows($s->{name}) =~ /was stored in a column that no longer had this name/;
+	send_snapshot($s) if $s->{is_quiet} && rows($s->{name}) =~ /do not tell when the name/;
 	return;
 }
 
@@ -95,14 +100,12 @@ sub try_history
 	my @waiting;
 
 	$s->{is_quiet} = $number % 2;
-	fed($t, $s->{partitions}, 'id int, a text, b text', 'id', q{, value 'json', envelope 'debezium'});
+	fed($t, $s->{partitions}, 'id int, a text, b text', 'id', q{, value 'json', envelope 'debezium', snapshots 'replace'});
 	insert_row($s);
 	for (1 .. 7)
 	{
 		run($s, "SELECT bifang.ingest('$t', @{[ pick(1, 100) ]})") if rand() < $eagerness;
 		push @waiting, migrate($s);
-		sleep 0.002;
-		push @{ $s->{altered} }, int time * 1000;
 		push @{ $s->{log} }, "source: $waiting[-1]";
 		insert_row($s) if !$s->{is_quiet} || rand() < 0.4;
 		follow($s, $eagerness, splice @waiting, 0, 1 + rand 3) if rand() < $eagerness;
@@ -111,7 +114,7 @@ sub try_history
 	settle($s);
 
 	my $expected = join q{}, map { '(' . join(',', @{$_}{ 'id', map { $_->[1] } @{ $s->{columns} } }) . ')' } @{ $s->{rows} };
-	my $ingest = "SELECT FROM bifang.ingest('$t', @{[ pick(1, 100) ]}); " x @{ $s->{rows} };
+	my $ingest = "SELECT FROM bifang.ingest('$t', @{[ pick(1, 100) ]}); " x (2 * @{ $s->{rows} });
 	my @got = (rows($t), sql($ingest) . rows("ONLY $t"), sql("SELECT FROM bifang.seek_feed('${t}_topic', 0)") . rows($t));
 
 	return is("@got", "$expected $expected $expected", "history $number, in $s->{partitions} partitions") || diag(join "\n", @{ $s->{log} });

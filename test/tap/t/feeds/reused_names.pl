@@ -1,16 +1,16 @@
-# A name passes to another column with no event between the steps. The feed stops until it has a snapshot, or the source's time.
+# A name passes to another column with no event between the steps. The feed stops until it has a snapshot, or its owner accepts the time of the ALTER.
 use strict;
 use warnings;
 use Time::HiRes qw(sleep time);
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
-use Feeds qw(start_feeds sql fed send_to rows becomes stops goes_on tell_time);
+use Feeds qw(start_feeds sql fed send_to rows becomes stops goes_on accept_reuse);
 use Peer;
 
 my ($node, $session) = start_feeds('feed_reused_names', 'bifang.worker_naptime' => 1);
 my $debezium = q{, value 'json', envelope 'debezium', snapshots 'replace'};
-my $doubt = qr/do not tell when the name \w passed to another column.*HINT: .*another snapshot.*option "(dropped_columns|former_names)"/s;
+my $doubt = qr/do not tell when the name \w passed to another column.*HINT: .*new snapshot.*accept_reuse/s;
 my $n_partitions;
 
 sub now_ms { sleep 0.002; return int time * 1000; }
@@ -43,30 +43,31 @@ for my $n (1, 3)
 	{
 		my ($name, $statements, $expected) = @{$case};
 
-		for my $when (qw(waiting ingested first))
+		for my $when (qw(waiting ingested first loaded))
 		{
 			my $t = "${name}_$when$n";
 
 			fed($t, $n, 'id int, v text, w text', 'id', $debezium);
-			send_to($t, changes('"id": 1, "v": "a", "w": "a"'));
-			sql("SELECT bifang.ingest('$t')");
-			alter($t, $statements) if $when eq 'first';
-			send_to($t, changes('"id": 1, "v": "a", "w": "b"'));
-			my $altered = now_ms();
+			sql("INSERT INTO $t VALUES (1, 'a', 'b')") if $when eq 'loaded';
+			send_to($t, changes('"id": 1, "v": "a", "w": "b"')) if $when ne 'loaded';
+			alter($t, $statements) if $when =~ /first|loaded/;
 			send_to($t, changes('"id": 3, "v": "v", "w": "w"'));
 			sql("SELECT bifang.ingest('$t')") if $when eq 'ingested';
-			alter($t, $statements) if $when ne 'first';
+			alter($t, $statements) if $when =~ /waiting|ingested/;
 			like(rows($t), qr/^55000: .*do not tell when the name/, "$n partitions, $when: $statements fails a query");
-			stops($t, [ changes('"id": 3, "v": "v", "w": "w"') ], $doubt, '... and stops the feed');
-			is(tell_time($t, $altered), 1, "... until it has the source's time");
-			if ($when eq 'ingested')
-			{
-				like(rows($t), qr/was stored in a column that no longer had this name/, '... and reads the later events again');
-				sql("SELECT bifang.seek_feed('${t}_topic', 0)");
-			}
-			goes_on($t, 'SELECT', $expected, '... which gives the rows of the source');
-			goes_on($t, "SELECT FROM bifang.seek_feed('${t}_topic', 0)", $expected, '... also after a rewind');
+			like(sql("SELECT bifang.ingest('$t', 1)"), qr/do not tell/, '... and an ingest');
+			send_to($t, snapshot('"id": 1, "v": "c", "w": "d"', '"id": 3, "v": "v", "w": "w"'));
+			goes_on($t, 'SELECT', '(1,d,c)(3,w,v)', '... until a snapshot has come');
 		}
+		fed("$name$n", $n, 'id int, v text, w text', 'id', $debezium);
+		send_to("$name$n", changes('"id": 1, "v": "a", "w": "b"'));
+		alter("$name$n", $statements);
+		stops("$name$n", [ changes('"id": 3, "v": "v", "w": "w"') ], $doubt, 'if no row has changed meanwhile');
+		is(accept_reuse("$name$n"), 1, '... the hint has a statement');
+		goes_on("$name$n", 'SELECT', $expected, '... which gives the rows of the source');
+		goes_on("$name$n", "SELECT FROM bifang.seek_feed('$name${n}_topic', 0)", $expected, '... also after a rewind');
+		alter("$name$n", 'DROP w, ADD w text');
+		is(accept_reuse("$name$n") . accept_reuse("$name$n"), 10, '... but does not accept the next change');
 	}
 
 	my $t = "copied$n";
@@ -102,28 +103,28 @@ becomes('ahead', [ changes('"id": 1, "v": "a"') ], '(1,a)', 'a row');
 alter('ahead', q{RENAME v TO u; ADD v text});
 sql(q{ALTER FOREIGN TABLE ahead_topic ALTER u OPTIONS (may_be_absent 'true')});
 stops('ahead', [ changes('"id": 2, "v": "b"') ], $doubt, 'a name that the events never had tells nothing if it may be absent');
-tell_time('ahead', now_ms());
-goes_on('ahead', 'SELECT', '(1,a,)(2,b,)', "... and the source's time may be the later one");
 
-fed('chain', 1, 'id int, a text', 'id', $debezium);
-my @chain = changes('"id": 1, "a": "x"');
-my @altered = (now_ms());
-push @chain, changes('"id": 2, "a": "y"');
-push @altered, now_ms();
-send_to('chain', @chain, changes('"id": 3, "a": "y", "d": "z"'));
-alter('chain', 'ADD d text; DROP a; RENAME d TO a; ADD d text');
-is(tell_time('chain', $altered[1]) . tell_time('chain', $altered[0]), 11, 'the time at which one name was taken does not tell when it was given up');
-goes_on('chain', 'SELECT', '(1,,)(2,y,)(3,y,z)', '... so each name needs its own');
+fed('loaded', 1, 'id int, v text', 'id', $debezium);
+sql(q{INSERT INTO loaded VALUES (1, 'a')});
+alter('loaded', 'RENAME v TO u; ADD v text');
+becomes('loaded', [ changes('"id": 2, "u": "b", "v": "c"') ], '(1,a,)(2,b,c)', 'a first event that shows the change needs no earlier one');
 
 fed('resent', 1, 'id int, v text', 'id', $debezium);
 my @old = changes('"id": 1, "v": "a"');
 alter('resent', 'DROP v, ADD v text');
 stops('resent', [ @old, changes('"id": 2, "v": "b"'), @old ], $doubt, 'an event that is sent again tells nothing');
 
+fed('idle', 1, 'id int, v text', 'id', $debezium);
+becomes('idle', [ changes('"id": 1, "v": "a"') ], '(1,a)', 'a row');
+alter('idle', 'DROP v');
 start_worker($node);
 ok($node->poll_query_until('postgres', q{SELECT alert = 'stopped' AND failing ~ 'do not tell' FROM bifang.lag WHERE table_name = 'resent'}), 'the doubt is an alert');
-tell_time('resent', $old[0][1] =~ /"ts_ms": (\d+)/);
-ok($node->poll_query_until('postgres', 'SELECT string_agg(v, \'\') FROM ONLY resent', 'b'), '... and the feed goes on by itself');
+accept_reuse('resent');
+ok($node->poll_query_until('postgres', q{SELECT string_agg(v, '') FROM ONLY resent}, 'b'), '... and the feed goes on by itself');
+alter('idle', 'ADD v text');
+ok($node->poll_query_until('postgres', q{SELECT alert = 'stopped' FROM bifang.lag WHERE table_name = 'idle'}), 'so it is if no record waits');
+accept_reuse('idle');
+ok($node->poll_query_until('postgres', q{SELECT alert IS NULL FROM bifang.lag WHERE table_name = 'idle'}), '... until it is accepted');
 
 $session->quit;
 $node->stop;
