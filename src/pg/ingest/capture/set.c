@@ -27,7 +27,21 @@ typedef struct Source
 	uint64 timeline;	/* not known of a local set, whose positions are part of its own WAL */
 } Source;
 
-/* remote/remote.c describes the history. */
+/* Stands for the unknown cluster whose positions a restored set has until it gets a slot. */
+#define FORMER_CLUSTER 1
+
+/* A local set's history is a system identifier. Releases before 0.7 left it empty. */
+static uint64
+local_wal_cluster(const BifangMirrorSet *set)
+{
+	if (set->history == NULL)
+		return FORMER_CLUSTER;
+	if (set->history[0] != '\0')
+		return strtou64(set->history, NULL, 10);
+	return set->holder != NULL ? strtou64(set->holder, NULL, 10) : GetSystemIdentifier();
+}
+
+/* remote/remote.c describes the history of a remote set. */
 static Source
 source_of(const BifangMirrorSet *set)
 {
@@ -35,8 +49,7 @@ source_of(const BifangMirrorSet *set)
 	char *rest = unconstify(char *, set->history);
 
 	if (bifang_set_is_local(set))
-		return (Source){GetSystemIdentifier(), MyDatabaseId,
-						set->holder != NULL ? strtou64(set->holder, NULL, 10) : 0};
+		return (Source){GetSystemIdentifier(), MyDatabaseId, local_wal_cluster(set)};
 	for (size_t i = 0; rest != NULL && i < lengthof(numbers); i++)
 		numbers[i] = strtou64(rest, &rest, 10);
 	return (Source){numbers[0], numbers[5], numbers[0], numbers[2]};
@@ -64,7 +77,8 @@ bifang_set_shares_local_source(const BifangMirrorSet *set)
 	return bifang_sets_share_source(set, &(BifangMirrorSet){0});
 }
 
-/* A system identifier begins with the time of the cluster's creation. */
+/* A system identifier begins with the time of the cluster's creation. This cluster comes last,
+ * because it may have got the dump of a newer one. */
 bool
 bifang_set_has_earlier_wal(const BifangMirrorSet *set, const BifangMirrorSet *other)
 {
@@ -72,7 +86,8 @@ bifang_set_has_earlier_wal(const BifangMirrorSet *set, const BifangMirrorSet *ot
 	const Source b = source_of(other);
 
 	if (!may_be_equal(a.wal_cluster, b.wal_cluster))
-		return a.wal_cluster < b.wal_cluster;
+		return b.wal_cluster == GetSystemIdentifier() ||
+			   (a.wal_cluster != GetSystemIdentifier() && a.wal_cluster < b.wal_cluster);
 	return !may_be_equal(a.timeline, b.timeline) && a.timeline < b.timeline;
 }
 

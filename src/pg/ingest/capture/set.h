@@ -116,6 +116,7 @@ typedef struct BifangMirror
 
 	/* The remaining members are not stored in the catalog. */
 	ItemPointerData row; /* TID of the catalog row; invalid if the mirror is not stored yet */
+	const char *history; /* that of a single mirror's set, from bifang_single_seen() */
 	bool is_changed;
 	bool is_removed;
 	bool has_new_rows; /* its rows have changed since the set last advanced */

@@ -71,12 +71,28 @@ refuse(const BifangMirror *m, const BifangMirror *other)
 
 /* ---- the mirrors of one schema, or single ones ---- */
 
+static BifangMirrorSet
+set_of_single(const BifangMirror *m)
+{
+	return (BifangMirrorSet){.history = m->history, .applied_lsn = m->applied_lsn};
+}
+
+static bool
+is_behind_single(const BifangMirror *m, const BifangMirror *other)
+{
+	const BifangMirrorSet set = set_of_single(m);
+	const BifangMirrorSet other_set = set_of_single(other);
+
+	return m->state != BIFANG_MIRROR_FOLLOWING || bifang_set_has_earlier_wal(&set, &other_set) ||
+		   (other->changed_lsn > m->applied_lsn && !bifang_set_has_earlier_wal(&other_set, &set));
+}
+
 /* True if `other` may have rows that are newer than the last moment which `m` is known to show. */
 static bool
 is_behind_sibling(const BifangMirror *m, const BifangMirror *other)
 {
 	if (is_single(m))
-		return m->state != BIFANG_MIRROR_FOLLOWING || other->changed_lsn > m->applied_lsn;
+		return is_behind_single(m, other);
 	return m->state != BIFANG_MIRROR_FOLLOWING &&
 		   (bifang_mirror_has_ended(m) || !list_member_oid(m->ahead, m->target) ||
 			list_member_oid(m->ahead, other->target));
@@ -91,7 +107,7 @@ set_among(const List *sets, const BifangMirror *m)
 	bifang_foreach (const BifangMirrorSet, set, sets)
 		if (set->schema == m->schema)
 			return *set;
-	return (BifangMirrorSet){.applied_lsn = m->applied_lsn};
+	return set_of_single(m);
 }
 
 /* Returns the latest position at which the source had the rows that `m` shows, or 0 if the mirror
