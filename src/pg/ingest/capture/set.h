@@ -150,6 +150,13 @@ typedef struct BifangSlotReport
 	XLogRecPtr wal_end;
 } BifangSlotReport;
 
+/* Identifies a source database. Zero stands for a part that is not known. */
+typedef struct BifangDatabaseId
+{
+	uint64 cluster; /* the system identifier */
+	Oid oid;
+} BifangDatabaseId;
+
 #define BIFANG_MIRROR_RULES 1
 
 /* Mirrors that share a replication slot and advance together. */
@@ -204,9 +211,13 @@ bifang_set_is_local(const BifangMirrorSet *set)
 
 /*
  * True unless the sets are known to follow different databases. A database is known by its OID and
- * its cluster's system identifier, so a physical copy counts as its original.
+ * its cluster's system identifier, so a physical copy counts as its original. So does a database
+ * that has replaced another as a set's source, as after pg_upgrade.
  */
 extern bool bifang_sets_share_source(const BifangMirrorSet *a, const BifangMirrorSet *b);
+/* Returns the database that a remote set has followed before `now`; zeros if there is none. */
+extern BifangDatabaseId
+bifang_set_database_before(const BifangMirrorSet *set, BifangDatabaseId now);
 /* True if the set shares its source with the single mirrors, perhaps through a foreign server. */
 extern bool bifang_set_shares_local_source(const BifangMirrorSet *set);
 /*

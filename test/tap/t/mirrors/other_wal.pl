@@ -1,11 +1,11 @@
-# A restored dump has other WAL. Mirrors that have met it are not joined with those that have not.
+# A restored dump and an upgraded source have other WAL. Mirrors that have met it are not joined with those that have not.
 use strict;
 use warnings;
 use PostgreSQL::Test::Cluster;
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
-use Mirrors qw(allow_mirrors);
+use Mirrors qw(allow_mirrors new_source);
 
 my %settings = (fsync => 'off', jit => 'off', autovacuum => 'off', client_min_messages => 'error');
 my $dir = PostgreSQL::Test::Utils::tempdir();
@@ -74,8 +74,47 @@ sub after_restore
 	return;
 }
 
+sub mirror_through
+{
+	my ($name, $source, $schema) = @_;
+
+	sql(qq{CREATE SERVER $name FOREIGN DATA WRAPPER bifang_fdw OPTIONS (format 'postgres', host '@{[ $source->host ]}', port '@{[ $source->port ]}', dbname 'postgres');
+		CREATE USER MAPPING FOR CURRENT_USER SERVER $name OPTIONS (user '@{[ sql('SELECT session_user') ]}'); SELECT bifang.mirror_schema('$schema', '$name', 'lake', '$name')});
+	return ingest($name);
+}
+
+sub source_is_upgraded
+{
+	my ($bin) = grep { -x "$_/pg_upgrade" } split /:/x, $ENV{PATH};
+	local $ENV{BIFANG_SOURCE_PREFIX} = q{};
+	my ($old, $other) = map { new_source($_, %settings) } qw(old other);
+	my $new = PostgreSQL::Test::Cluster->new('new');
+
+	$_->safe_psql('postgres', $tables) for $old, $other;
+	mirror_through(@$_) for [ 'far_a', $old, 'a' ], [ 'far_b', $old, 'b' ], [ 'other', $other, 'b' ];
+	$old->safe_psql('postgres', 'SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots') if $old->poll_query_until('postgres', 'SELECT NOT bool_or(active) FROM pg_replication_slots');
+	$_->stop for $old, $other;
+	$new->init;
+	allow_mirrors($new);
+	chdir $dir or die "$dir: $!\n";
+	command_ok([ "$bin/pg_upgrade", '-N', '-d', $old->data_dir, '-D', $new->data_dir, '-b', $bin, '-s', $old->host, '-p', $old->port, '-P', $new->port ], 'pg_upgrade');
+	chdir q{/} or die "/: $!\n";
+	$new->start;
+	$new->safe_psql('postgres', $transfer);
+	sql("ALTER SERVER $_ OPTIONS (SET port '@{[ $new->port ]}')") for qw(far_a far_b);
+	for my $round (qw(first next))
+	{
+		ingest('far_a');
+		is(total(qw(far_a.t far_b.t)), 'far_b.t', "only one foreign server has led to the upgraded source: $round round");
+	}
+	is(total(qw(far_a.t other.t)), 90, 'another source is still joined, although it is down');
+	ingest(qw(far_b far_a));
+	return is(total(qw(far_a.t far_b.t)), 100, 'and so are both schemas when they have met the new cluster');
+}
+
 allow_mirrors($lake);
 $lake->restart;
 restore();
 after_restore();
+source_is_upgraded();
 done_testing();
