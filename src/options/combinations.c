@@ -247,6 +247,7 @@ check_decoding(const BfTableOptions *o, BfRefusal *r)
 							: o->may_be_absent				   ? "may_be_absent"
 							: o->dropped_columns != NULL	   ? "dropped_columns"
 							: o->accept_reuse != NULL		   ? "accept_reuse"
+							: o->custom_keys				   ? "custom_keys"
 															   : NULL;
 
 	if (o->value == BF_VALUES_BYTES && o->key == BF_VALUES_BYTES &&

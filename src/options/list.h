@@ -153,6 +153,10 @@
 	  NO_DEFAULT, ANYONE, CLUSTERS, \
 	  "A time in milliseconds since 1970. Where change events do not show when a name passed to " \
 	  "another column, the lake table's ALTER counts if it was no later.") \
+	X(custom_keys, "custom_keys", BOOL, ON_TABLE, \
+	  VALUE("false"), ANYONE, CLUSTERS, \
+	  "The keys of change events may have other columns than the lake table's primary key, as " \
+	  "with Debezium's message.key.columns.") \
 	X(may_be_absent, "may_be_absent", BOOL, ON_TABLE, \
 	  VALUE("false"), ANYONE, CLUSTERS, \
 	  "Any member may be absent from a change event, as with a producer that leaves out NULLs. " \

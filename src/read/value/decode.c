@@ -169,6 +169,15 @@ put_no_values(const BfValueDecoder *d, int32_t row)
 		bf_fill_begin(d->columns[i].vector, row, false);
 }
 
+static bool
+is_truncated(const BfValueDecoder *d)
+{
+	const BfEventOrder order = {d->in->timestamp != NULL ? d->in->timestamp[d->record] : -1,
+								d->survey.place.position, d->survey.place.event_ns};
+
+	return d->spec->reaches_back && bf_event_precedes(&order, &d->spec->truncate);
+}
+
 static BfStatus
 bad_row(BfValueDecoder *d, int32_t row, const BfError *why, BfError *err)
 {
@@ -180,7 +189,7 @@ bad_row(BfValueDecoder *d, int32_t row, const BfError *why, BfError *err)
 		*err = *why;
 		return bf_error_object(err, d->log->name(d->log));
 	}
-	if (d->spec->bad_records == BF_BAD_ERROR || is_misfit(d))
+	if ((d->spec->bad_records == BF_BAD_ERROR || is_misfit(d)) && !is_truncated(d))
 	{
 		bf_error(err, BF_ERR_VALUE, "bad record at offset %lld: %s%s%s",
 				 (long long) d->in->entry[d->record], why->column,
@@ -391,7 +400,10 @@ put_event(BfValueDecoder *d, int32_t row, BfEvent *change, uint8_t *states, BfEr
 		put_no_values(d, row);
 	else if (change->key != BF_EVENT_KEY_USED && !has_moved)
 		BF_TRY(bfi_event_compare_key(&d->events, row, &change->key, err));
-	return BF_OK;
+	return change->kind == BF_EVENT_ROW && !has_moved && d->spec->has_source_keys &&
+				   d->value != NULL
+			   ? bfi_event_check_key(&d->events, change, err)
+			   : BF_OK;
 }
 
 static BfStatus

@@ -116,12 +116,16 @@ typedef struct BfValueSpec
 	BfEnvelope envelope;
 	bool is_feed;		   /* the rows are stored, so the columns must fit their source's */
 	bool has_whole_rows;   /* a change event has all columns of its source, also the NULL ones */
+	bool has_source_keys;  /* a change event's record has the primary key of its source */
 	bool has_fixed_scales; /* a feed believes BfValueMember.scale */
 	char *const *ignored_members; /* that no column is meant to read, and then NULL; or NULL */
 	/* The former names of each column that the lake table has dropped, as in BfValueMember. */
 	char *const *const *dropped_columns;
 	int32_t n_dropped_columns;
 	const struct BfWatchedColumn *const *known; /* as BfColumnWatch.columns; may be NULL */
+	/* Ingested records are read again from `truncate` on. Bad ones before it are left out. */
+	bool reaches_back;
+	BfEventOrder truncate;
 	bool only_surveys; /* a change has its BfEventMember bytes, but no values */
 } BfValueSpec;
 

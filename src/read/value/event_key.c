@@ -200,6 +200,102 @@ bfi_event_compare_key(BfiEvents *e, int32_t row, BfEventKey *out, BfError *err)
 	return BF_OK;
 }
 
+/* ---- the source's primary key ---- */
+
+/* Returns the member of the object that the column reads, or NULL. */
+static const BfJsonNode *
+member_read(const BfiMemberColumn *c, const BfJsonNode *object)
+{
+	const BfJsonNode *found = bfi_json_member(object, c->path.name != NULL ? c->path.name : "");
+	const char *step = c->path.steps;
+
+	for (int32_t i = 0; found == NULL && i < c->path.n_steps; i++, step += strlen(step) + 1)
+		found = bfi_json_member(object, step);
+	return found;
+}
+
+static bool
+is_in_primary_key(const BfiEvents *e, const BfJsonNode *key, const BfJsonNode *member)
+{
+	for (const BfiMemberColumn *c = e->columns; c < e->columns + e->n_columns; c++)
+		if (c->member->in_primary_key &&
+			(member_read(c, key) == member || bfi_json_member(key, c->key_name) == member))
+			return true;
+	return false;
+}
+
+static bool
+has_name(const BfJsonNode *row, BfView name)
+{
+	for (const BfJsonNode *m = row + 1; m < row + row->n_nodes; m += m->n_nodes)
+		if (m->name.len == name.len && memcmp(m->name.ptr, name.ptr, name.len) == 0)
+			return true;
+	return false;
+}
+
+/* Can the event have changed the column without telling its old value? */
+static bool
+may_change_unseen(const BfiEvents *e, const BfiMemberColumn *c, const BfJsonNode *row)
+{
+	const BfJsonNode *event = bfi_source_content(e->value);
+	const BfJsonNode *op = bfi_json_member(event, row == event ? BFI_OP_MEMBER : "op");
+	const BfJsonNode *old = row == event ? NULL : member_read(c, bfi_json_member(event, "before"));
+
+	return !bfi_json_is_string(op, "c") && !bfi_json_is_string(op, "r") &&
+		   (old == NULL || old->kind == BF_JSON_NULL);
+}
+
+static BfStatus
+refuse_key(BfiEvents *e, const char *finding, BfView member, BfError *err)
+{
+	char name[BFI_QUOTE_BYTES];
+
+	bfi_quote(member, name);
+	bf_error(err, BF_ERR_CORRUPT, "the source has another primary key: the record's key %s%s",
+			 finding, name);
+	return bfi_misfit(e->value,
+					  "Give the lake table the key of its source with bifang.set_primary_key(). If "
+					  "its key is unique in the source and never changes, set option "
+					  "\"custom_keys\".",
+					  err);
+}
+
+/* A key without any of the row's members, such as MongoDB's, tells nothing. */
+BfStatus
+bfi_event_check_key(BfiEvents *e, const BfEvent *change, BfError *err)
+{
+	const BfiMemberColumn *any = NULL;
+	const BfJsonNode *row = e->value->changed;
+	const BfJsonNode *key;
+	bool is_of_row = false;
+
+	for (const BfiMemberColumn *c = e->columns; c < e->columns + e->n_columns; c++)
+		any = bfi_is_key_in_value(c) ? c : any;
+	if (any == NULL || e->key_bytes.len == 0 || change->key == BF_EVENT_KEY_OTHER ||
+		(e->spec->guesses_key && bf_ascii_digit(e->key_bytes.ptr[0])))
+		return BF_OK;
+	if (change->key != BF_EVENT_KEY_SAME && begin_key(e, any, err) != BF_OK)
+		return err->code == BF_ERR_CORRUPT ? BF_OK : err->code;
+	key = bfi_source_content(&e->key);
+	row = row != NULL ? row : bfi_source_content(e->value);
+	if (key == NULL || key->kind != BF_JSON_OBJECT || row == NULL || row->kind != BF_JSON_OBJECT)
+		return BF_OK;
+	for (const BfJsonNode *m = key + 1; m < key + key->n_nodes; m += m->n_nodes)
+		if (is_in_primary_key(e, key, m))
+			is_of_row = true;
+		else if (has_name(row, m->name))
+			return refuse_key(e, "has the member", m->name, err);
+	for (const BfiMemberColumn *c = e->columns; is_of_row && c < e->columns + e->n_columns; c++)
+	{
+		const BfJsonNode *in_row =
+			bfi_is_key_in_value(c) && member_read(c, key) == NULL ? member_read(c, row) : NULL;
+
+		if (in_row != NULL && may_change_unseen(e, c, row))
+			return refuse_key(e, "lacks the member", in_row->name, err);
+	}
+	return BF_OK;
+}
+
 /* ---- trust ---- */
 
 /* FNV-1a. */

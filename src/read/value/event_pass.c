@@ -139,6 +139,9 @@ bf_snapshot_note(BfSnapshotPass *p, int32_t partition, bool are_in_order, const 
 	if (are_in_order && ns <= newest && newest < INT64_MAX)
 		ns = newest + 1;
 	s->oldest_ns = newest > 0 ? BF_MIN(s->oldest_ns, ns) : ns;
+	/* The first row lies before it, even if their times are equal. */
+	if (change->snapshot == BF_SNAPSHOT_MIDDLE && ns > 0)
+		s->oldest_ns = BF_MIN(s->oldest_ns, ns - 1);
 	if (change->snapshot == BF_SNAPSHOT_FIRST)
 		s->first_ns = BF_MAX(s->first_ns, ns);
 	if (change->snapshot == BF_SNAPSHOT_NONE)

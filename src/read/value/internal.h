@@ -460,5 +460,9 @@ extern BfStatus bfi_event_put_old(BfiEvents *e, const BfiMemberColumn *c, int32_
 /* Compares the record's key with the primary key in that row of the columns. */
 extern BfStatus
 bfi_event_compare_key(BfiEvents *e, int32_t row, BfEventKey *out, BfError *err) BF_MUST_CHECK;
+/* After that call, for a change event with a new row. Fails if the record's key shows that the
+ * source has another primary key, by which the lake table would lose or double rows. */
+extern BfStatus
+bfi_event_check_key(BfiEvents *e, const BfEvent *change, BfError *err) BF_MUST_CHECK;
 
 #endif

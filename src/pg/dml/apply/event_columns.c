@@ -28,14 +28,17 @@ void
 bifang_event_columns_begin(BifangEventColumns *c)
 {
 	for (int32 column = 0; column < c->watch.names.n_columns; column++)
+	{
 		if (bf_column_watch_is_unseen(&c->watch, column))
 			c->unseen = bms_add_member(c->unseen, column);
+		c->n_watched += c->watch.columns[column] != NULL;
+	}
 }
 
 /* ---- the stored rows ---- */
 
-static bool
-has_stored_row(const BifangEventColumns *c)
+bool
+bifang_event_columns_has_rows(const BifangEventColumns *c)
 {
 	const BifangScratch scratch = bifang_scratch_begin("bifang stored rows");
 	BifangScan *scan = bifang_scan_new(CurrentMemoryContext, c->table, NIL, NULL, NULL);
@@ -154,6 +157,15 @@ bifang_event_columns_note(BifangEventColumns *c, int32 partition, const BfEvent 
 	}
 }
 
+bool
+bifang_event_columns_are_new(const BifangEventColumns *c, const uint8 *states)
+{
+	for (int32 column = 0; column < c->watch.names.n_columns; column++)
+		if (c->watch.columns[column] != NULL && (states[column] & BF_MEMBER_PRESENT) != 0)
+			return bms_num_members(c->unseen) == c->n_watched;
+	return false;
+}
+
 void
 bifang_event_columns_truncate(BifangEventColumns *c, int32 partition, const BfEvent *change)
 {
@@ -186,7 +198,7 @@ judge_name(BifangEventColumns *c, const BfMemberName *name)
 	if (doubt != BF_NAME_UNSEEN)
 		return doubt;
 	return bms_is_member(name->column, c->unseen) && c->emptied.next_offset == 0 &&
-				   has_stored_row(c)
+				   bifang_event_columns_has_rows(c)
 			   ? BF_NAME_AMBIGUOUS
 			   : BF_NAME_CLEAR;
 }

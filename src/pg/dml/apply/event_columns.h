@@ -26,6 +26,7 @@ typedef struct BifangEventColumns
 
 	BifangScan *scan;
 	BfColumnWatch watch;
+	int32 n_watched;	  /* number of the watch's columns that have notes */
 	Bitmapset *unseen;	  /* the watch's columns of which no ingested event has told anything */
 	bool has_guessed;	  /* BfColumnWatch.has_guessed of any scan so far */
 	Bitmapset *compared;  /* those of them that were compared with the stored rows */
@@ -39,6 +40,10 @@ extern void bifang_event_columns_begin(BifangEventColumns *c);
 /* Takes the change that the scan has just read, and raises if it shows a dropped column. */
 extern void bifang_event_columns_note(BifangEventColumns *c, int32 partition, const BfEvent *change,
 									  const uint8 *states);
+/* True if the change has members, and no ingested event has had any. */
+extern bool bifang_event_columns_are_new(const BifangEventColumns *c, const uint8 *states);
+/* Has the table any stored row? */
+extern bool bifang_event_columns_has_rows(const BifangEventColumns *c);
 /* The table is emptied at this change. */
 extern void
 bifang_event_columns_truncate(BifangEventColumns *c, int32 partition, const BfEvent *change);

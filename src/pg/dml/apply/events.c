@@ -214,6 +214,19 @@ first_row_error(const BifangEvents *e)
 						 RelationGetRelationName(e->table)));
 }
 
+static ErrorData *
+beginning_error(const BifangEvents *e)
+{
+	return BIFANG_NEW(
+		ErrorData, .sqlerrcode = ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+		.message = psprintf("topic \"%s\" no longer has its first change events", e->feed->topic),
+		.detail = psprintf("\"%s\" is empty, and would get only some rows of the source.",
+						   RelationGetRelationName(e->table)),
+		.hint =
+			pstrdup("Take a new snapshot of the source, with snapshots 'replace', or load the "
+					"table's rows. If the remaining events are enough, set snapshots 'merge'."));
+}
+
 void
 bifang_events_refuse(const ErrorData *doubt)
 {
@@ -254,10 +267,19 @@ begin_snapshot(Pass *p, int32 partition, const BfEvent *first)
 				  first->entry - 1);
 }
 
+/* The table's rows are from another topic, or were loaded. Its other feeds have other sources. */
+static bool
+follows_stored_rows(const Pass *p, const Change *c)
+{
+	return c->event.entry == 0 && bifang_event_columns_are_new(&p->columns, c->states) &&
+		   list_length(bifang_feeds_of(RelationGetRelid(p->e->table), true)) == 1 &&
+		   bifang_event_columns_has_rows(&p->columns);
+}
+
 static void
 take_snapshot(Pass *p, const Change *c, bool is_new)
 {
-	if (p->e->feed->snapshots == BF_SNAPSHOTS_ERROR && is_new)
+	if (p->e->feed->snapshots == BF_SNAPSHOTS_ERROR && (is_new || follows_stored_rows(p, c)))
 		refuse_snapshot(p->e, c);
 	if (p->e->feed->snapshots != BF_SNAPSHOTS_REPLACE ||
 		!(c->event.snapshot == BF_SNAPSHOT_FIRST || (is_new && has_one_partition(p))))
@@ -282,6 +304,21 @@ end_snapshots(Pass *p)
 	if (bf_snapshot_has_one_row(s) &&
 		!bf_event_is_truncated(&p->seen, &p->e->past.truncate, s->end_partition, &s->end))
 		begin_snapshot(p, s->end_partition, &s->end);
+}
+
+/* Kafka has removed the start of a new feed's topic, and no snapshot makes up for it. */
+static bool
+lacks_beginning(const Pass *p)
+{
+	const BfScanPins *pins = bifang_scan_worklist(p->scan)->pins;
+	const BifangEvents *e = p->e;
+	bool is_cut = false;
+
+	for (int32 i = 0; i < pins->n_sources; i++)
+		is_cut |= pins->sources[i].offset_start > 0;
+	return e->is_new && is_cut && e->feed->envelope != BF_ENVELOPE_NONE &&
+		   e->feed->snapshots != BF_SNAPSHOTS_MERGE && e->past.snapshot.first_ns == 0 &&
+		   p->columns.emptied.next_offset == 0 && !bifang_event_columns_has_rows(&p->columns);
 }
 
 /* A first row that its last row has overtaken moves the snapshot's truncate back. A snapshot's row
@@ -479,14 +516,20 @@ read_pass(Pass *p)
 	BifangWorklist *w = bifang_scan_worklist(scan);
 
 	if (p->reaches_back)
+	{
 		w->kind->feed->reach_back(
 			w, bifang_scan_options(scan),
 			Max(e->past.truncate.order.timestamp_ms - BF_EVENT_DISORDER_MS, 0));
+		bifang_records_spec(scan)->truncate = e->past.truncate.order;
+		bifang_records_spec(scan)->reaches_back = true;
+	}
 	(void) visit_changes(p, take_change);
 	bifang_scan_stop(scan);
 	if (!e->rereading)
 	{
 		end_snapshots(p);
+		if (lacks_beginning(p))
+			e->snapshot_doubt = beginning_error(e);
 		e->column_doubt = bifang_event_columns_end(&p->columns);
 		e->has_guessed = p->columns.has_guessed;
 		w->at_end(w);

@@ -44,6 +44,7 @@ typedef struct BifangEvents
 	const AttrNumber *attnums;
 	/* State from earlier records; stored with the ingest offsets, and kept up to date. */
 	BifangFeedPast past;
+	bool is_new;		/* the feed has no offsets, and begins at the topic's oldest records */
 	bool was_caught_up; /* the last ingest took all records that there were */
 	/* Gets the bad tombstones that are skipped; may be NULL. */
 	void (*keep_bad)(void *arg, int32 partition, const BfBadRecord *record);
@@ -55,7 +56,7 @@ typedef struct BifangEvents
 	List *lone_halves; /* BifangLoneHalf * (key_changes.h) */
 	bool has_guessed;  /* records of other partitions may give a member to another column */
 	/* Errors that more records may end, for bifang_events_refuse; NULL: there is none. */
-	ErrorData *snapshot_doubt; /* a snapshot that is to replace the rows lacks its first one */
+	ErrorData *snapshot_doubt; /* a snapshot or the topic lacks its beginning */
 	ErrorData *column_doubt;   /* a member may be in the wrong column */
 	/* The records are also read in another pass, so this pass does not count them. */
 	bool rereading;

@@ -96,7 +96,7 @@ read_feeds(BifangOverlay *o, Relation table, Snapshot snap, Oid userid)
 						  list_nth(o->attnums, i)};
 		BifangFeedMark mark;
 
-		(void) bifang_feed_mark(e.feed, snap, &mark);
+		e.is_new = bifang_feed_mark(e.feed, snap, &mark) && mark.n == 0;
 		e.past = mark.past;
 		e.was_caught_up = mark.all;
 		bifang_events_read(&e);

@@ -163,16 +163,17 @@ take_and_write(BifangFeedRun *r, MemoryContext caller)
 	is_all = offsets_of(r->intake) == r->intake->waiting;
 	ends = bifang_copy_bytes(r->intake->ends, (Size) r->intake->n * sizeof *ends);
 	r->is_partial = !is_all;
+	r->is_new = mark.n == 0;
 	r->tally = (BifangFeedTally){.past = mark.past};
 	r->state.held = NIL;
 	r->last_bad = palloc((Size) r->intake->n * sizeof *r->last_bad);
 	watch_records(r, &mark.past);
 	bifang_progress_phase(BIFANG_PHASE_TOPICS);
 	bifang_progress_total(offsets_of(r->intake), 0);
-	/* After an ALTER TABLE, the ingested events alone can stop a feed (dml/apply/event_columns.h).
+	/* A new feed of change events, or one whose table was altered, can stop without a record.
 	 */
-	if (offsets_of(r->intake) > 0 ||
-		(stored.is_behind && r->statement == NULL && a->feed->envelope != BF_ENVELOPE_NONE))
+	if (offsets_of(r->intake) > 0 || ((r->is_new || stored.is_behind) && r->statement == NULL &&
+									  a->feed->envelope != BF_ENVELOPE_NONE))
 		is_all &= write_counted(r, ends);
 	if (r->needs_all)
 		return;

@@ -33,6 +33,7 @@ typedef struct BifangFeedRun
 	bool is_partial; /* records are left that could change what the intake's mean */
 	bool needs_all;	 /* set with an error: they would */
 	bool is_cut;	 /* set with an error: the intake was narrowed, and is to be written again */
+	bool is_new;	 /* the feed has no offsets yet */
 	bool is_split;	 /* it is written in parts */
 	bool is_joint;	 /* its records depend on each other, so a bad one holds back all of them */
 	BifangFeedTally tally;

@@ -152,6 +152,7 @@ apply_changes(BifangFeedRun *r, Relation rel, Snapshot snap)
 					  .desc = RelationGetDescr(rel),
 					  .attnums = stored_columns(rel, feed->relid),
 					  .past = r->tally.past,
+					  .is_new = r->is_new && !r->is_split,
 					  .was_caught_up = !r->state.is_behind,
 					  .keep_bad = keep_record,
 					  .arg = r};

@@ -107,8 +107,8 @@ move_mark(Oid relid, int64 table_id, const BifangOptions *feed, const BifangFeed
 
 	bifang_kind_of(feed)->feed->seek(feed, to, &mark);
 	keep_past(&before, &mark, to->offset == 0 && (to->partition < 0 || mark.n == 1));
-	/* One partition does not tell where a snapshot begins and ends. */
-	if (to->partition >= 0 && mark.n > 1)
+	/* One partition does not tell where a snapshot begins and ends, and no seek completes one. */
+	if ((to->partition >= 0 && mark.n > 1) || bf_ingest_snapshot_is_open(&before.past.snapshot))
 		mark.past.snapshot = before.past.snapshot;
 	(void) bifang_feeds_acknowledge(table_id);
 	state = bifang_feed_state(table_id, feed->topic, NULL);

@@ -476,6 +476,7 @@ bifang_values_spec(const BifangOptions *o, const BfSchema *log, int32 value_fiel
 						  .envelope = o->envelope,
 						  .is_feed = o->feeds_parent,
 						  .has_whole_rows = o->envelope != BF_ENVELOPE_NONE && !o->may_be_absent,
+						  .has_source_keys = o->envelope != BF_ENVELOPE_NONE && !o->custom_keys,
 						  .has_fixed_scales = o->fixed_scales,
 						  .ignored_members = names_in("ignored_members", o->ignored_members)};
 	memcpy(spec->schema.fields, log->fields, (Size) log->n_fields * sizeof *log->fields);

@@ -83,6 +83,40 @@ for my $n (1, 3)
 	send_to("again$n", $run->(map { $seen->('r', $_, 'true') } 1, 2), $run->($seen->('r', 3, 'true'), $last->(4)));
 	like(rows("again$n"), $n == 1 ? qr/^\(3\)\(4\)$/ : qr/has no first row/, 'a connector that marks no first row starts again');
 
+	sql("CREATE FOREIGN TABLE ${t}_offsets (partition int, \"offset\" bigint) SERVER k OPTIONS (topic '$t')");
+	my $start = sql("SELECT max(\"offset\") + 2 FROM ${t}_offsets WHERE partition = 1 % $n");
+	send_to($t, $snapshot->(1, 4, 7));
+	like(sql("$ingest; SELECT FROM bifang.seek_feed('${t}_topic', $start" . ($n > 1 ? ', partition => 1)' : ')')) . rows($t), $unfinished, 'a rewind does not complete a snapshot');
+	becomes($t, [ $last->(3) ], '(1)(3)(4)(7)', '... but its last row does');
+
+	fed("loaded$n", $n, 'id int', 'id', q{, value 'json', envelope 'debezium'});
+	sql("INSERT INTO loaded$n VALUES (1), (9); SELECT bifang.ingest('loaded$n')");
+	send_to("loaded$n", $snapshot->(1), $last->(2));
+	like(rows("loaded$n"), qr/another snapshot of the source begins/, 'a first snapshot follows loaded rows as a second one does');
+	is(sql("ALTER FOREIGN TABLE loaded${n}_topic OPTIONS (snapshots 'replace')") . rows("loaded$n"), '(1)(2)', '... and can replace them');
+	fed("once$n", $n, 'id int', 'id', q{, value 'json', envelope 'debezium'});
+	becomes("once$n", [ $snapshot->(1, 2), $last->(3) ], '(1)(2)(3)', 'a first snapshot');
+	becomes("once$n", [ $seen->('c', 4, 'false') ], sql("SELECT FROM bifang.seek_feed('once${n}_topic', 0)") . '(1)(2)(3)(4)', '... can be read again');
+
+	fed("tied$n", $n, 'id int', 'id', q{, value 'json', envelope 'debezium'});
+	send_to("tied$n", map { $clock--; $seen->('r', @{$_}) } [ 1, 'first' ], [ 2, 'true' ]);
+	like(rows("tied$n"), $unfinished, 'half a snapshot can be from one millisecond');
+
+	fed("old$n", $n, 'id int, v numeric(10,4), gone int', 'id', q{, value 'json', envelope 'debezium', snapshots 'replace'});
+	my $with = sub { my $members = shift; return map { [ $_->[0], $_->[1] =~ s/"id": \d+/$&, $members/r, $_->[2] ] } @_; };
+	becomes("old$n", [ $with->('"v": 1.2345, "gone": 1', $seen->('c', 1, 'false')) ], '(1,1.2345,1)', 'an event');
+	sql("DROP FOREIGN TABLE old${n}_topic; ALTER TABLE old$n DROP gone, ALTER v TYPE numeric(10,2), ADD c int DEFAULT 0 NOT NULL; ALTER TABLE old$n ALTER c DROP DEFAULT;
+		CREATE FOREIGN TABLE old${n}_topic () INHERITS (old$n) SERVER k OPTIONS (topic 'old$n', feeds_parent 'true', value 'json', envelope 'debezium', snapshots 'replace')");
+	becomes("old$n", [ $with->('"v": 1.5, "c": 2', $snapshot->(2), $last->(3)) ], '(2,1.50,2)(3,1.50,2)', '... that no longer fits does not stop a snapshot');
+
+	fed("cut$n", $n, 'id int', 'id', q{, value 'json', envelope 'debezium', snapshots 'replace'});
+	# The mock keeps 5 MB of a partition.
+	sql(qq{INSERT INTO cut${n}_raw (partition, value) SELECT 0, convert_to(replace('$_->[1]', '"op"', format('"pad": "%s", "op"', string_agg(md5(random()::text), ''))), 'UTF8')
+		FROM generate_series(1, 20000)}) for $snapshot->(1 .. 19), $last->(20);
+	like(sql($_), qr/^55000: .*no longer has its first change events/, "a new feed refuses a topic without its start: $_") for "TABLE cut$n", "SELECT bifang.ingest('cut$n', 1)";
+	is(sql("BEGIN; INSERT INTO cut$n VALUES (0); SELECT min(id), max(id) FROM cut$n") . sql('ROLLBACK'), '0|20', '... unless the table was loaded');
+	becomes("cut$n", [ $snapshot->(1), $last->(2) ], '(1)(2)', '... or gets a snapshot');
+
 	fed("unmarked$n", $n, 'id int', 'id', q{, value 'json', envelope 'debezium', snapshots 'replace'});
 	becomes("unmarked$n", [ map { $seen->('r', $_, 'true') } 1, 2 ], '(1)(2)', 'a connector that marks no first row marks no last one either');
 	fed("lone$n", $n, 'id int', 'id', q{, value 'json', envelope 'debezium', snapshots 'replace'});
