@@ -112,9 +112,9 @@ for my $n (1, 3)
 	fed("cut$n", $n, 'id int', 'id', q{, value 'json', envelope 'debezium', snapshots 'replace'});
 	# The mock keeps 5 MB of a partition.
 	sql(qq{INSERT INTO cut${n}_raw (partition, value) SELECT 0, convert_to(replace('$_->[1]', '"op"', format('"pad": "%s", "op"', string_agg(md5(random()::text), ''))), 'UTF8')
-		FROM generate_series(1, 20000)}) for $snapshot->(1 .. 19), $last->(20);
+		FROM generate_series(1, 29000)}) for $snapshot->(1 .. 6), $last->(7);
 	like(sql($_), qr/^55000: .*no longer has its first change events/, "a new feed refuses a topic without its start: $_") for "TABLE cut$n", "SELECT bifang.ingest('cut$n', 1)";
-	is(sql("BEGIN; INSERT INTO cut$n VALUES (0); SELECT min(id), max(id) FROM cut$n") . sql('ROLLBACK'), '0|20', '... unless the table was loaded');
+	is(sql("BEGIN; INSERT INTO cut$n VALUES (0); SELECT min(id), max(id) FROM cut$n") . sql('ROLLBACK'), '0|7', '... unless the table was loaded');
 	becomes("cut$n", [ $snapshot->(1), $last->(2) ], '(1)(2)', '... or gets a snapshot');
 
 	fed("unmarked$n", $n, 'id int', 'id', q{, value 'json', envelope 'debezium', snapshots 'replace'});
