@@ -57,6 +57,9 @@ bfi_json_string(BfArena *a, const BfJsonNode *n, BfView *out, BfError *err) BF_M
 /* The last member of that name, else of one that differs in case. NULL: there is none, or the
  * node is NULL or no object. */
 extern const BfJsonNode *bfi_json_member(const BfJsonNode *object, const char *name);
+/* The same, but with `is_exact` only a member that has the name's case. */
+extern const BfJsonNode *
+bfi_json_spelled(const BfJsonNode *object, const char *name, bool is_exact);
 /* Compares the string as it is written. The node may be NULL. */
 extern bool bfi_json_is_string(const BfJsonNode *n, const char *text);
 /* Bytes of the number that the text begins with; 0 = it does not. */
@@ -275,7 +278,8 @@ typedef struct BfiPath
 {
 	const char *name; /* if the row has a member of this name, the steps do not count; or NULL */
 	int32_t n_steps;
-	char *steps; /* each ends with a zero byte */
+	char *steps;   /* each ends with a zero byte */
+	bool is_exact; /* the last step finds no member that differs in case */
 } BfiPath;
 
 extern BfStatus
@@ -338,6 +342,13 @@ typedef struct BfiScalar
 
 #define BFI_QUOTE_BYTES 68
 
+/* Do the two differ, but only in letter case? */
+extern bool bfi_differs_in_case(const char *name, BfView member);
+/* The name or path of the value's member that the field reads, or NULL. */
+extern const char *bfi_name_read_by(const BfValueSpec *spec, int32_t field);
+/* Do two columns read this name of the value in different letter case? Each then reads only its own
+ * spelling. */
+extern bool bfi_name_is_exact(const BfValueSpec *spec, const char *name);
 /* For errors: the beginning of the text on one line, with a blank before it. */
 extern void bfi_quote(BfView text, char out[BFI_QUOTE_BYTES]);
 extern bool bfi_wants_time(const BfField *f);
@@ -370,10 +381,10 @@ typedef struct BfiSurvey
 	BfMemberNames names;	 /* the arrays below have its columns */
 	BfiPath *own;			 /* the path that the column declares */
 	BfiPath *paths;			 /* that one, or the former name that the row has */
-	bool has_former_names;
-	BfEventPlace place;	  /* of the row, if it is a change event or there are former names */
-	bool has_source_time; /* that place has */
-	bool reads_all;		  /* a column has the whole row */
+	bool has_former_names;	 /* or an exact path: `paths` replace those of the decoder */
+	BfEventPlace place;		 /* of the row, if it is a change event or there are former names */
+	bool has_source_time;	 /* that place has */
+	bool reads_all;			 /* a column has the whole row */
 	uint64_t shapes[BFI_SURVEY_SHAPES];
 	uint64_t shape;	 /* of the last row: a hash of its members' names and their meanings */
 	uint8_t *states; /* BfEventMember, for rows of `states_shape` */

@@ -267,6 +267,14 @@ bfi_json_member(const BfJsonNode *object, const char *name)
 	return exact != NULL ? exact : alike;
 }
 
+const BfJsonNode *
+bfi_json_spelled(const BfJsonNode *object, const char *name, bool is_exact)
+{
+	const BfJsonNode *m = bfi_json_member(object, name);
+
+	return m != NULL && is_exact && bfi_differs_in_case(name, m->name) ? NULL : m;
+}
+
 bool
 bfi_json_is_string(const BfJsonNode *n, const char *text)
 {

@@ -296,6 +296,12 @@ no_object(const BfiSource *s, bool at_top, BfError *err)
 		may_be_rows ? "Set option \"value_rows\" to 'array' to read each element as a row." : NULL);
 }
 
+static bool
+is_other_spelling(const BfiPath *path, const char *name, const BfJsonNode *found)
+{
+	return path->is_exact && bfi_differs_in_case(name, found->name);
+}
+
 BfStatus
 bfi_path_find(BfiSource *s, const BfiPath *path, BfiPlace *out, BfError *err)
 {
@@ -308,7 +314,7 @@ bfi_path_find(BfiSource *s, const BfiPath *path, BfiPlace *out, BfError *err)
 	if (may_be_name)
 	{
 		BF_TRY(bfi_member_find(s, top, path->name, out, err));
-		if (out->node != NULL)
+		if (out->node != NULL && !is_other_spelling(path, path->name, out->node))
 			return BF_OK;
 		s->search.went_inside = false;
 	}
@@ -327,5 +333,7 @@ bfi_path_find(BfiSource *s, const BfiPath *path, BfiPlace *out, BfError *err)
 		else
 			return no_object(s, i == 0, err);
 	}
+	if (out->node != NULL && is_other_spelling(path, previous, out->node))
+		out->node = NULL;
 	return BF_OK;
 }

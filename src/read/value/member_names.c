@@ -44,13 +44,20 @@ list_of(const BfMemberNames *m, int32_t column, char *const **items)
 }
 
 static bool
+is_same(const char *a, const char *b, bool is_exact)
+{
+	return is_exact ? strcmp(a, b) == 0 : bf_ascii_same(a, b);
+}
+
+static bool
 is_listed(const BfMemberNames *m, const char *name)
 {
+	const bool is_exact = bfi_name_is_exact(m->spec, name);
 	char *const *items;
 
 	for (int32_t column = 0; column < m->n_columns; column++)
 		for (int32_t i = list_of(m, column, &items); i-- > 0;)
-			if (bf_ascii_same(items[i], name))
+			if (is_same(items[i], name, is_exact))
 				return true;
 	return false;
 }
@@ -58,8 +65,11 @@ is_listed(const BfMemberNames *m, const char *name)
 static void
 add_name(BfMemberNames *m, int32_t column, char *text, int64_t until_ms)
 {
-	m->names[m->n] = (BfMemberName){
-		.text = text, .column = column, .stage = m->n - m->starts[column], .until_ms = until_ms};
+	m->names[m->n] = (BfMemberName){.text = text,
+									.column = column,
+									.stage = m->n - m->starts[column],
+									.until_ms = until_ms,
+									.is_exact = bfi_name_is_exact(m->spec, text)};
 	m->n++;
 }
 
@@ -96,7 +106,7 @@ link_owners(const BfMemberNames *m, BfMemberName *name)
 {
 	for (const BfMemberName *other = m->names; other < m->names + m->n; other++)
 	{
-		if (other == name || !bf_ascii_same(other->text, name->text))
+		if (other == name || !is_same(other->text, name->text, name->is_exact))
 			continue;
 		if (is_earlier(other, name) &&
 			(name->previous == NULL || is_earlier(name->previous, other)))
@@ -247,7 +257,7 @@ bf_member_names_choose(BfMemberNames *m, const BfJsonNode *row, const BfEventPla
 					   bool has_source_time)
 {
 	for (BfMemberName *name = m->names; name < m->names + m->n; name++)
-		name->is_in_row = bfi_json_member(row, name->text) != NULL;
+		name->is_in_row = bfi_json_spelled(row, name->text, name->is_exact) != NULL;
 	if (!try_to_choose(m, at, WITH_ALL_RULES) && !try_to_choose(m, at, WITHOUT_TIMES) &&
 		!try_to_choose(m, at, has_source_time ? WITHOUT_TIES : WITHOUT_ORDER))
 		(void) try_to_choose(m, at, WITH_ALL_RULES);

@@ -39,6 +39,7 @@ typedef struct BfMemberName
 	/* The same name with its previous and its next owner; NULL: there is none. */
 	const struct BfMemberName *previous;
 	const struct BfMemberName *next;
+	bool is_exact; /* the same letters in another case are another name */
 	bool is_in_row;
 } BfMemberName;
 

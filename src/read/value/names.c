@@ -30,6 +30,40 @@ bfi_names_are_alike(const char *name, BfView member)
 	}
 }
 
+bool
+bfi_differs_in_case(const char *name, BfView member)
+{
+	return member.len > 0 && strlen(name) == member.len &&
+		   memcmp(name, member.ptr, member.len) != 0 &&
+		   bf_ascii_same_bytes(name, (const char *) member.ptr, member.len);
+}
+
+const char *
+bfi_name_read_by(const BfValueSpec *spec, int32_t field)
+{
+	const BfValueMember *m = &spec->members[field];
+
+	return m->of_key ? NULL : m->is_named ? spec->schema.fields[field].name : m->path;
+}
+
+bool
+bfi_name_is_exact(const BfValueSpec *spec, const char *name)
+{
+	const char *first = NULL;
+
+	for (int32_t f = spec->reason_field + 1; f < spec->schema.n_fields; f++)
+	{
+		const char *read = bfi_name_read_by(spec, f);
+
+		if (read == NULL || !bf_ascii_same(read, name))
+			continue;
+		if (first != NULL && strcmp(first, read) != 0)
+			return true;
+		first = read;
+	}
+	return false;
+}
+
 void
 bfi_quote(BfView text, char out[BFI_QUOTE_BYTES])
 {

@@ -5,6 +5,7 @@
  *   - A column's former name is read where a record still has it (member_names.h).
  *   - An unread member is reported (BfValueSurvey). In a change event it is a column that the table
  *     lacks, and stops the feed.
+ *   - Letter case counts where it tells two columns, or two members of the row, apart.
  *   - An absent member is doubtful if an unread one may be it under another name.
  *   - A field of the log is doubtful if an unread member has its name.
  *
@@ -26,10 +27,22 @@
 				"that DROP behind its name in option \"dropped_columns\" instead."
 
 static bool
-is_named(const char *name, BfView member)
+is_named(const char *name, BfView member, bool is_exact)
 {
 	return name != NULL && strlen(name) == member.len &&
-		   bf_ascii_same_bytes(name, (const char *) member.ptr, member.len);
+		   bf_ascii_same_bytes(name, (const char *) member.ptr, member.len) &&
+		   !(is_exact && bfi_differs_in_case(name, member));
+}
+
+/* Does the row also have the name of its member in another letter case? */
+static bool
+has_two_spellings(const BfJsonNode *row, BfView name)
+{
+	for (const BfJsonNode *m = row + 1; name.len > 0 && m < row + row->n_nodes; m += m->n_nodes)
+		if (m->name.len == name.len && memcmp(m->name.ptr, name.ptr, name.len) != 0 &&
+			bf_ascii_same_bytes((const char *) m->name.ptr, (const char *) name.ptr, name.len))
+			return true;
+	return false;
 }
 
 /* ---- the columns ---- */
@@ -61,6 +74,8 @@ bfi_survey_init(BfArena *a, const BfValueSpec *spec, const BfValueSurvey *to, Bf
 		if (m->path == NULL)
 			continue;
 		BF_TRY(bfi_path_parse(a, m->path, &s->own[f], err));
+		s->own[f].is_exact = !m->of_key && bfi_name_is_exact(spec, bfi_name_read_by(spec, f));
+		s->has_former_names |= s->own[f].is_exact;
 		s->paths[f] = s->own[f];
 		s->reads_all |= !m->of_key && reads_whole_row(&s->own[f]);
 	}
@@ -103,25 +118,31 @@ static bool
 is_ignored(const BfiSurvey *s, BfView member)
 {
 	for (char *const *name = s->spec->ignored_members; name != NULL && *name != NULL; name++)
-		if (is_named(*name, member))
+		if (is_named(*name, member, false))
 			return true;
 	return false;
 }
 
 /* Any step of a path counts, because a path may lead through an envelope. Kafka Connect's own
- * members begin with two underscores. */
+ * members begin with two underscores. A column that has neither of two spellings could read the
+ * wrong one, so they cannot be ignored. */
 static bool
-is_read(const BfiSurvey *s, BfView member)
+is_read(const BfiSurvey *s, const BfJsonNode *row, BfView member)
 {
+	const bool is_exact = has_two_spellings(row, member);
+
 	for (const BfiPath *p = s->paths; p < s->paths + s->names.n_columns; p++)
 	{
 		const char *step = p->steps;
 
 		for (int32_t i = 0; i < p->n_steps; i++, step += strlen(step) + 1)
-			if (is_named(step, member))
+			if (is_named(step, member, is_exact || p->is_exact))
 				return true;
-		if (is_named(p->name, member))
+		if (is_named(p->name, member, is_exact || p->is_exact))
 			return true;
+		if (is_exact && !p->is_exact && p->n_steps == 1 && is_named(p->steps, member, false) &&
+			bfi_json_spelled(row, p->steps, true) == NULL)
+			return false;
 	}
 	return is_ignored(s, member) ||
 		   (member.len >= 2 && member.ptr[0] == '_' && member.ptr[1] == '_');
@@ -161,7 +182,9 @@ bfi_survey_names(BfiSurvey *s, const BfiSource *value)
 	{
 		const BfMemberName *name = bf_member_names_held(&s->names, f);
 
-		s->paths[f] = name != NULL ? (BfiPath){.n_steps = 1, .steps = name->text} : s->own[f];
+		s->paths[f] = name != NULL
+						  ? (BfiPath){.n_steps = 1, .steps = name->text, .is_exact = name->is_exact}
+						  : s->own[f];
 	}
 }
 
@@ -187,7 +210,7 @@ refuse_unread(const BfiSurvey *s, BfiSource *value, const BfJsonNode *row, const
 	for (const BfJsonNode *m = row + 1; m < row + row->n_nodes && n < LISTED_BYTES_MAX;
 		 m += m->n_nodes)
 	{
-		if (is_read(s, m->name))
+		if (is_read(s, row, m->name))
 			continue;
 		if (n > 0)
 			names[n++] = ',';
@@ -198,6 +221,25 @@ refuse_unread(const BfiSurvey *s, BfiSource *value, const BfJsonNode *row, const
 		return BF_OK;
 	bf_error(err, BF_ERR_CORRUPT, "%s that no column reads:%s", situation, names);
 	return bfi_misfit(value, hint, err);
+}
+
+/* Names that differ in case count as one that has passed from column to column (member_names.h). A
+ * row that has both disproves that. */
+static BfStatus
+check_former_names(const BfiSurvey *s, BfiSource *value, const BfJsonNode *row, BfError *err)
+{
+	for (const BfMemberName *name = s->names.names; name < s->names.names + s->names.n; name++)
+		if (name->is_in_row && name->next != NULL && strcmp(name->text, name->next->text) != 0 &&
+			has_two_spellings(row, bfi_json_member(row, name->text)->name))
+		{
+			bf_error(err, BF_ERR_CORRUPT, "the record has two spellings of the former name %s",
+					 name->text);
+			return bfi_misfit(value,
+							  "Drop the feed, and create it again with the former name in option "
+							  "\"ignored_members\". Then take another snapshot of the source.",
+							  err);
+		}
+	return BF_OK;
 }
 
 BfStatus
@@ -214,6 +256,7 @@ bfi_survey_row(BfiSurvey *s, BfiSource *value, BfError *err)
 		shape =
 			bf_hash(shape, s->names.stages, (size_t) s->names.n_columns * sizeof *s->names.stages);
 	s->shape = shape;
+	BF_TRY(check_former_names(s, value, row, err));
 	if (s->reads_all || s->shapes[shape % BFI_SURVEY_SHAPES] == shape)
 		return BF_OK;
 	if (s->spec->envelope != BF_ENVELOPE_NONE)
@@ -222,7 +265,7 @@ bfi_survey_row(BfiSurvey *s, BfiSource *value, BfError *err)
 	s->shapes[shape % BFI_SURVEY_SHAPES] = shape;
 	for (const BfJsonNode *m = row + 1; s->to->arg != NULL && m < row + row->n_nodes;
 		 m += m->n_nodes)
-		if (!is_read(s, m->name))
+		if (!is_read(s, row, m->name))
 			BF_TRY(s->to->unread(s->to->arg, m->name, err));
 	return BF_OK;
 }
@@ -254,8 +297,9 @@ state_of(const BfiSurvey *s, const BfJsonNode *row, int32_t f)
 	if (f >= s->spec->schema.n_fields)
 		return (uint8_t) (BF_MEMBER_ABSENT | stage);
 	return name != NULL && !bfi_survey_is_taken(s, f) &&
-				   (bfi_json_member(row, name) != NULL ||
-					(s->own[f].name != NULL && bfi_json_member(row, s->own[f].name) != NULL))
+				   (bfi_json_spelled(row, name, s->own[f].is_exact) != NULL ||
+					(s->own[f].name != NULL &&
+					 bfi_json_spelled(row, s->own[f].name, s->own[f].is_exact) != NULL))
 			   ? BF_MEMBER_PRESENT
 			   : BF_MEMBER_ABSENT;
 }
@@ -285,7 +329,7 @@ bfi_survey_absent(const BfiSurvey *s, const BfiMemberColumn *c, BfError *err)
 	if (row == NULL)
 		return BF_OK;
 	for (const BfJsonNode *m = row + 1; m < row + row->n_nodes; m += m->n_nodes)
-		if (bfi_names_are_alike(c->path.steps, m->name) && !is_read(s, m->name))
+		if (bfi_names_are_alike(c->path.steps, m->name) && !is_read(s, row, m->name))
 		{
 			bfi_quote(m->name, name);
 			bf_error(err, BF_ERR_CORRUPT, "the record has no member of this name, but one called%s",
@@ -311,7 +355,7 @@ bfi_survey_hidden(const BfiSurvey *s, const BfiSource *value, int32_t field, BfV
 	const BfJsonNode *m = is_kept ? NULL : bfi_json_member(row_of(value), name);
 	const uint32_t quote = m != NULL && m->kind == BF_JSON_STRING;
 
-	if (m == NULL || is_read(s, m->name) ||
+	if (m == NULL || is_read(s, row_of(value), m->name) ||
 		(strcmp(name, "key") == 0 && key.ptr != NULL && key.len == m->text.len - 2 * quote &&
 		 memcmp(key.ptr, m->text.ptr + quote, key.len) == 0))
 		return BF_OK;
