@@ -37,8 +37,9 @@ accepted_forms(const BfField *f)
 }
 
 static const char *
-hint_for(const BfiMemberColumn *c, const BfField *f, BfView shown)
+hint_for(const BfiMemberColumn *c, const BfField *f, const BfiScalar *s)
 {
+	const BfView shown = s->shown;
 	uint32_t quotes = shown.len >= 2 && shown.ptr[0] == '"';
 	BfView text = {shown.ptr + quotes, shown.len - 2 * quotes};
 	bool is_number = text.len > 0 && bfi_json_number(text) == text.len;
@@ -51,6 +52,11 @@ hint_for(const BfiMemberColumn *c, const BfField *f, BfView shown)
 		!bf_ascii_digit(number[*number == '-']))
 		return "A numeric(p,s) of records is finite. Declare the column as numeric without a "
 			   "precision, or set option \"bad_members\" to 'null'.";
+	/* Debezium's numbers for the infinities have a unit, and are out of its range. */
+	if (bfi_wants_time(f) && is_number && s->unit != BF_UNIT_NONE && c->member->for_lake)
+		return "A lake table has no infinite dates or timestamps, and no time 24:00. Set option "
+			   "\"bad_members\" to 'null' to read such values as NULL. Otherwise check the "
+			   "number's unit.";
 	if (bf_value_takes_unit(f) && is_number)
 		return "Column option \"unit\" says whether a number counts 's', 'ms', 'us' or 'ns'.";
 	if (bf_value_wants_number(f) && quotes && !is_number && text.len > 0 && text.len % 4 == 0 &&
@@ -62,18 +68,18 @@ hint_for(const BfiMemberColumn *c, const BfField *f, BfView shown)
 }
 
 static BfStatus
-refuse(const BfiMemberColumn *c, const BfField *f, BfView shown, BfError *err)
+refuse(const BfiMemberColumn *c, const BfField *f, const BfiScalar *s, BfError *err)
 {
 	char value[BFI_QUOTE_BYTES] = "";
 	char type[64] = "numeric";
 
 	if (c->quotes)
-		bfi_quote(shown, value);
+		bfi_quote(s->shown, value);
 	if (!bfi_is_numeric_text(f))
 		bf_type_name(bfi_wants_interval(f) ? BF_TYPE(INTERVAL) : f->type, type, sizeof type);
 	bf_error(err, BF_ERR_CORRUPT, "the value%s does not fit type %s; expected %s", value, type,
 			 accepted_forms(f));
-	return bfi_hinted(err, hint_for(c, f, shown));
+	return bfi_hinted(err, hint_for(c, f, s));
 }
 
 /* ---- scalars ---- */
@@ -108,7 +114,7 @@ put_misfit(const BfiMemberColumn *c, const BfiScalar *s, const BfField *f, BfVec
 		!(bfi_wants_time(f) ? bfi_time_infinity(s->text) != 0 ||
 								  (s->unit != BF_UNIT_NONE && bfi_number_text(s->text, number))
 							: bf_value_wants_number(f) && bfi_number_text(s->text, number)))
-		return refuse(c, f, s->shown, err);
+		return refuse(c, f, s, err);
 	bf_fill_begin(v, row, false);
 	return BF_OK;
 }
@@ -139,7 +145,7 @@ put_interval(const BfiMemberColumn *c, const BfiScalar *s, const BfField *f, BfV
 	if (s->quoted && (s->text.len == 0 || bfi_json_number(s->text) != s->text.len))
 		return BF_OK;
 	return bfi_interval_text(s->text, s->unit, text) ? keep_text(c, text, out, err)
-													 : refuse(c, f, s->shown, err);
+													 : refuse(c, f, s, err);
 }
 
 static BfStatus
@@ -288,7 +294,7 @@ put_leaf(const BfiMemberColumn *c, BfiPlace p, const BfField *f, BfVector *v, in
 		if (c->member->in_base64 && bfi_logical_decimal(p, &(int32_t){0}) == NULL)
 			BF_TRY(bfi_doubt_scale(c, err));
 		if (!bfi_decimal_text(s.text, scale, number))
-			return refuse(c, f, s.shown, err);
+			return refuse(c, f, &s, err);
 		BF_TRY(keep_text(c, number, &s.text, err));
 	}
 	if (bf_value_takes_unit(f) && (s.unit == BF_UNIT_NONE || follows_schema(c, p)))

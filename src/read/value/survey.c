@@ -19,9 +19,9 @@
 #include "base/minmax.h"
 
 #define LISTED_BYTES_MAX 160
-#define UNREAD_HINT                                                                                \
-	"Add or rename the columns of the lake table as in its source, or list the members in option " \
-	"\"ignored_members\"."
+#define UNREAD_HINT                                                                              \
+	"Add or rename the columns of the lake table as in its source, with the source's defaults, " \
+	"or list the members in option \"ignored_members\"."
 #define LATE_DROP_HINT                                                                            \
 	UNREAD_HINT " If the source has dropped a column later than the lake table, put the time of " \
 				"that DROP behind its name in option \"dropped_columns\" instead."

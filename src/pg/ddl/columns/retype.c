@@ -22,6 +22,7 @@
 #include "utils/snapmgr.h"
 
 #include "iceberg/table/columns.h"
+#include "pg/catalog/feeds.h"
 #include "pg/catalog/key/key.h"
 #include "pg/convert/literal.h"
 #include "pg/convert/out.h"
@@ -527,6 +528,23 @@ begin_rewrite(const AlterTableStmt *stmt, BifangNotedColumns *table)
 	MemoryContextSwitchTo(caller);
 }
 
+static const char *
+hint_for_using(Oid relid)
+{
+	const List *feeds = bifang_table_is_ours(relid) ? bifang_feeds_of(relid, true) : NIL;
+	const BifangOptions *feed = feeds != NIL ? linitial(feeds) : NULL;
+
+	if (feed == NULL)
+		return "Detach the lake tables, alter each table, and attach them again. Or add a column, "
+			   "fill it by UPDATE, and drop the old one.";
+	if (feed->envelope == BF_ENVELOPE_NONE)
+		return psprintf("Drop the feed \"%s\", change the type, and create the feed again.",
+						get_rel_name(feed->relid));
+	return psprintf("Drop the feed \"%s\", change the type, create the feed again, and take "
+					"another snapshot of the source.",
+					get_rel_name(feed->relid));
+}
+
 /* Without its USING, the command must mean the same for each table that gets no rewrite. A parent
  * that is no foreign table needs an assignment cast, even if it has no rows. */
 static void
@@ -548,15 +566,13 @@ check_using(const AlterTableStmt *stmt, const AlterTableCmd *cmd, Oid relid, con
 		(cuts_values(cmd, &before) && ((TypeCast *) using_of(cmd))->typeName->typmods != NIL) ||
 		find_coercion_pathway(retyped(before, cmd).typid, before.typid, COERCION_ASSIGNMENT,
 							  &function) == COERCION_PATH_NONE)
-		ereport(
-			ERROR,
-			(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-			 errmsg("cannot compute new values for column \"%s\" of \"%s\"", cmd->name,
-					stmt->relation->relname),
-			 errdetail("USING needs a lake table that can be written, with no other kind of "
-					   "table above or below it."),
-			 errhint("Detach the lake tables, alter each table, and attach them again. Or add a "
-					 "column, fill it by UPDATE, and drop the old one.")));
+		ereport(ERROR,
+				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+				 errmsg("cannot compute new values for column \"%s\" of \"%s\"", cmd->name,
+						stmt->relation->relname),
+				 errdetail("USING needs a lake table that can be written, with no other kind of "
+						   "table above or below it."),
+				 errhint("%s", hint_for_using(relid))));
 }
 
 static void

@@ -171,10 +171,10 @@ add_columns_without_source(List *causes, const BifangMirror *m)
 		if (list_member_int(m->has.targets, i) || get_attnum(m->target, name) != i ||
 			is_computed(m->target, i))
 			continue;
-		cause =
-			new_cause(NULL, psprintf("column \"%s\" has no source", name),
-					  "If the source has such a column, call bifang.ingest(). Otherwise drop the "
-					  "column, and the views that use it." OR_ACKNOWLEDGE);
+		cause = new_cause(NULL, psprintf("column \"%s\" has no source", name),
+						  "If the source has such a column, call bifang.ingest(), and "
+						  "bifang.reload_mirror() if the error remains. Otherwise drop the "
+						  "column, and the views that use it." OR_ACKNOWLEDGE);
 		cause->attnum = i;
 		causes = lappend(add_views(causes, m, i, "which has no source"), cause);
 	}

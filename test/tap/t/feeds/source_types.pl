@@ -115,6 +115,27 @@ send_to('emptied', [ undef, event('d', '{"id": 1}') ], row(2, 2));
 like(sql('ALTER TABLE emptied ADD c int NOT NULL'), qr/^23502: /, 'a row whose delete waits is in the way of NOT NULL');
 goes_on('emptied', q{ALTER TABLE emptied ADD c int; SELECT FROM bifang.ingest('emptied'); ALTER TABLE emptied ALTER c SET NOT NULL}, '(2,2)', '... until the feed has gone on');
 
+# ---- hints that lead on
+
+fed('computed', 1, 'id int, c text', 'id', $debezium);
+becomes('computed', [ row(1, '"abc"') ], '(1,abc)', 'a text');
+my $using = 'ALTER TABLE computed ALTER c TYPE int USING length(c)';
+like((outcome($node, $using))[2], qr/HINT: +Drop the feed "computed_topic", change the type, .* snapshot/, 'USING needs the feed out of the way');
+goes_on('computed', "DROP FOREIGN TABLE computed_topic; $using;
+	CREATE FOREIGN TABLE computed_topic () INHERITS (computed) SERVER k OPTIONS (topic 'computed', feeds_parent 'true'$debezium)", '(1,3)', '... and then works');
+like((outcome($node, 'ALTER TABLE cut ALTER c TYPE int USING length(c)'))[2], qr/HINT: +Drop the feed "cut_topic", .* again\.$/m, 'plain records have no snapshot');
+stops('computed', [ [ undef, event('c', '{"id": 2, "c": 2, "w": 2}') ] ], qr/HINT: .*with the source's default/, 'a new column needs its default');
+
+# These are the numbers that Debezium 3.7 sends for infinity and 24:00.
+for my $case ([ 'timestamp', 'MicroTimestamp', '9223372036854775807' ], [ 'date', 'Date', '2146033979' ], [ 'time', 'MicroTime', '86400000000' ])
+{
+	my ($type, $logical, $value) = @{$case};
+
+	fed("far_$type", 1, "id int, c $type", 'id', $debezium);
+	stops("far_$type", [ typed($logical, 1, $value) ], qr/HINT: +A lake table has no .*"bad_members"/, "a $type that the lake cannot hold");
+	goes_on("far_$type", "ALTER FOREIGN TABLE far_${type}_topic OPTIONS (bad_members 'null')", '(1,)', '... can be NULL');
+}
+
 # ---- ALTER TABLE in the middle of a snapshot
 
 sub snapshot { my ($mark, $row) = @_; return [ undef, qq({"before": null, "after": $row, "source": {"snapshot": "$mark"}, "op": "r"}) ]; }

@@ -60,6 +60,15 @@ sub columns
 	return is(sql("CREATE OR REPLACE VIEW report AS SELECT id, n FROM copy.t; $lag"), q{}, 'that ends with the change of the view');
 }
 
+sub replaced_column
+{
+	migrate(q{CREATE TABLE again (id int PRIMARY KEY, x text); INSERT INTO again VALUES (1, 'x')});
+	sql('ALTER TABLE copy.again DROP x, ADD x text');
+	like((outcome($lake, 'TABLE copy.again'))[2], qr/column\ "x"\ has\ no\ source.*HINT:.*bifang.reload_mirror/sx, "a column that the mirror's owner has replaced needs a new copy");
+	sql(q{SELECT bifang.reload_mirror('copy.again')});
+	return is(migrate('SELECT') . sql('TABLE copy.again'), '1|x', 'which fills it');
+}
+
 sub tables
 {
 	migrate('CREATE TABLE t2 (LIKE t INCLUDING ALL)');
@@ -112,6 +121,6 @@ sub single
 
 sql('SET client_min_messages = error');
 app('RESET ROLE; GRANT CREATE ON SCHEMA public TO app; SET client_min_messages = error; SET ROLE app; SET search_path = shop');
-$_->() for \&first_copy, \&columns, \&tables, \&checksums, \&single;
+$_->() for \&first_copy, \&columns, \&replaced_column, \&tables, \&checksums, \&single;
 $_->quit for $here, $there;
 done_testing();
