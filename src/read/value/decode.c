@@ -495,9 +495,9 @@ place_of_record(const BfValueDecoder *d)
 static BfStatus
 survey_row(BfValueDecoder *d, BfError *err)
 {
-	if (d->spec->envelope != BF_ENVELOPE_NONE || d->survey.has_former_names)
+	if (d->spec->envelope != BF_ENVELOPE_NONE || d->survey.chooses_paths)
 		bfi_survey_place(&d->survey, d->value, place_of_record(d));
-	if (d->survey.has_former_names)
+	if (d->survey.chooses_paths)
 	{
 		bfi_survey_names(&d->survey, d->value);
 		for (BfiMemberColumn *c = d->columns; c < d->columns + d->n_columns; c++)
@@ -793,7 +793,7 @@ make_names(const BfValueDecoder *d, BfiSource *s, BfError *err)
 {
 	BfValueNames *names;
 
-	if (s == NULL || d->spec->envelope != BF_ENVELOPE_NONE || d->survey.has_former_names)
+	if (s == NULL || d->spec->envelope != BF_ENVELOPE_NONE || d->survey.chooses_paths)
 		return BF_OK;
 	BF_NEW(d->arena, names, 1, err);
 	BF_NEW(d->arena, names->names, d->n_columns + d->n_hiding + 2, err);

@@ -381,10 +381,10 @@ typedef struct BfiSurvey
 	BfMemberNames names;	 /* the arrays below have its columns */
 	BfiPath *own;			 /* the path that the column declares */
 	BfiPath *paths;			 /* that one, or the former name that the row has */
-	bool has_former_names;	 /* or an exact path: `paths` replace those of the decoder */
-	BfEventPlace place;		 /* of the row, if it is a change event or there are former names */
-	bool has_source_time;	 /* that place has */
-	bool reads_all;			 /* a column has the whole row */
+	bool chooses_paths;	  /* for former names or exact spellings: `paths` replace the decoder's */
+	BfEventPlace place;	  /* of the row, if it is a change event or there are former names */
+	bool has_source_time; /* that place has */
+	bool reads_all;		  /* a column has the whole row */
 	uint64_t shapes[BFI_SURVEY_SHAPES];
 	uint64_t shape;	 /* of the last row: a hash of its members' names and their meanings */
 	uint8_t *states; /* BfEventMember, for rows of `states_shape` */
@@ -402,7 +402,7 @@ extern void bfi_survey_names(BfiSurvey *s, const BfiSource *value);
 static inline bool
 bfi_survey_is_taken(const BfiSurvey *s, int32_t column)
 {
-	return s->has_former_names && bf_member_names_is_taken(&s->names, column);
+	return s->chooses_paths && bf_member_names_is_taken(&s->names, column);
 }
 
 /* Reports the unread members of the source's row, or refuses them in a change event. */

@@ -63,7 +63,7 @@ bfi_survey_init(BfArena *a, const BfValueSpec *spec, const BfValueSurvey *to, Bf
 {
 	*s = (BfiSurvey){.spec = spec, .to = to};
 	BF_TRY(bf_member_names_init(a, spec, &s->names, err));
-	s->has_former_names = s->names.n > 0;
+	s->chooses_paths = s->names.n > 0;
 	BF_NEW(a, s->own, s->names.n_columns, err);
 	BF_NEW(a, s->paths, s->names.n_columns, err);
 	BF_NEW(a, s->states, s->names.n_columns, err);
@@ -75,7 +75,7 @@ bfi_survey_init(BfArena *a, const BfValueSpec *spec, const BfValueSurvey *to, Bf
 			continue;
 		BF_TRY(bfi_path_parse(a, m->path, &s->own[f], err));
 		s->own[f].is_exact = !m->of_key && bfi_name_is_exact(spec, bfi_name_read_by(spec, f));
-		s->has_former_names |= s->own[f].is_exact;
+		s->chooses_paths |= s->own[f].is_exact;
 		s->paths[f] = s->own[f];
 		s->reads_all |= !m->of_key && reads_whole_row(&s->own[f]);
 	}
@@ -252,7 +252,7 @@ bfi_survey_row(BfiSurvey *s, BfiSource *value, BfError *err)
 		return BF_OK;
 	for (const BfJsonNode *m = row + 1; m < row + row->n_nodes; m += m->n_nodes)
 		shape = bf_hash(shape, m->name.ptr, m->name.len);
-	if (s->has_former_names)
+	if (s->chooses_paths)
 		shape =
 			bf_hash(shape, s->names.stages, (size_t) s->names.n_columns * sizeof *s->names.stages);
 	s->shape = shape;
