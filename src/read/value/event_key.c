@@ -219,7 +219,8 @@ is_in_primary_key(const BfiEvents *e, const BfJsonNode *key, const BfJsonNode *m
 {
 	for (const BfiMemberColumn *c = e->columns; c < e->columns + e->n_columns; c++)
 		if (c->member->in_primary_key &&
-			(member_read(c, key) == member || bfi_json_member(key, c->key_name) == member))
+			(member_read(c, key) == member ||
+			 bfi_json_member(key, reads_document_id(c) ? "id" : c->key_name) == member))
 			return true;
 	return false;
 }
@@ -233,18 +234,6 @@ has_name(const BfJsonNode *row, BfView name)
 	return false;
 }
 
-/* Can the event have changed the column without telling its old value? */
-static bool
-may_change_unseen(const BfiEvents *e, const BfiMemberColumn *c, const BfJsonNode *row)
-{
-	const BfJsonNode *event = bfi_source_content(e->value);
-	const BfJsonNode *op = bfi_json_member(event, row == event ? BFI_OP_MEMBER : "op");
-	const BfJsonNode *old = row == event ? NULL : member_read(c, bfi_json_member(event, "before"));
-
-	return !bfi_json_is_string(op, "c") && !bfi_json_is_string(op, "r") &&
-		   (old == NULL || old->kind == BF_JSON_NULL);
-}
-
 static BfStatus
 refuse_key(BfiEvents *e, const char *finding, BfView member, BfError *err)
 {
@@ -255,12 +244,12 @@ refuse_key(BfiEvents *e, const char *finding, BfView member, BfError *err)
 			 finding, name);
 	return bfi_misfit(e->value,
 					  "Give the lake table the key of its source with bifang.set_primary_key(). If "
-					  "its key is unique in the source and never changes, set option "
-					  "\"custom_keys\".",
+					  "its own key is unique in the source, and updates and deletes have the "
+					  "whole old row, set option \"custom_keys\" instead.",
 					  err);
 }
 
-/* A key without any of the row's members, such as MongoDB's, tells nothing. */
+/* A key without any of the row's members, and one without members, tell nothing. */
 BfStatus
 bfi_event_check_key(BfiEvents *e, const BfEvent *change, BfError *err)
 {
@@ -271,7 +260,7 @@ bfi_event_check_key(BfiEvents *e, const BfEvent *change, BfError *err)
 
 	for (const BfiMemberColumn *c = e->columns; c < e->columns + e->n_columns; c++)
 		any = bfi_is_key_in_value(c) ? c : any;
-	if (any == NULL || e->key_bytes.len == 0 || change->key == BF_EVENT_KEY_OTHER ||
+	if (any == NULL || e->key_bytes.len == 0 ||
 		(e->spec->guesses_key && bf_ascii_digit(e->key_bytes.ptr[0])))
 		return BF_OK;
 	if (change->key != BF_EVENT_KEY_SAME && begin_key(e, any, err) != BF_OK)
@@ -286,13 +275,9 @@ bfi_event_check_key(BfiEvents *e, const BfEvent *change, BfError *err)
 		else if (has_name(row, m->name))
 			return refuse_key(e, "has the member", m->name, err);
 	for (const BfiMemberColumn *c = e->columns; is_of_row && c < e->columns + e->n_columns; c++)
-	{
-		const BfJsonNode *in_row =
-			bfi_is_key_in_value(c) && member_read(c, key) == NULL ? member_read(c, row) : NULL;
-
-		if (in_row != NULL && may_change_unseen(e, c, row))
-			return refuse_key(e, "lacks the member", in_row->name, err);
-	}
+		if (bfi_is_key_in_value(c) && !reads_document_id(c) && member_read(c, key) == NULL &&
+			member_read(c, row) != NULL)
+			return refuse_key(e, "lacks the member", member_read(c, row)->name, err);
 	return BF_OK;
 }
 

@@ -226,7 +226,8 @@ ambiguous_error(const BifangEventColumns *c, const BfMemberName *name)
 							c->feed->topic, bifang_shown(name->text)),
 		.detail = pstrdup("Their members would fit either column."),
 		.hint = psprintf("Take a new snapshot of the source, with snapshots 'replace'. If no row "
-						 "has changed between the source's ALTER and the lake table's, run ALTER "
+						 "has changed between the source's ALTER and the lake table's, or after "
+						 "loading the rows again, run ALTER "
 						 "FOREIGN TABLE %s OPTIONS (%s accept_reuse '" INT64_FORMAT "') instead.",
 						 bifang_qualified_name(c->feed->relid),
 						 c->feed->accept_reuse != NULL ? "SET" : "ADD", (int64) name->until_ms));

@@ -220,7 +220,7 @@ beginning_error(const BifangEvents *e)
 	return BIFANG_NEW(
 		ErrorData, .sqlerrcode = ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
 		.message = psprintf("topic \"%s\" no longer has its first change events", e->feed->topic),
-		.detail = psprintf("\"%s\" is empty, and would get only some rows of the source.",
+		.detail = psprintf("\"%s\" would get only some rows of the source.",
 						   RelationGetRelationName(e->table)),
 		.hint =
 			pstrdup("Take a new snapshot of the source, with snapshots 'replace', or load the "
@@ -267,13 +267,20 @@ begin_snapshot(Pass *p, int32 partition, const BfEvent *first)
 				  first->entry - 1);
 }
 
-/* The table's rows are from another topic, or were loaded. Its other feeds have other sources. */
+/* Has the table rows that were loaded, or came from an earlier topic? Those of its other feeds have
+ * other sources. */
+static bool
+has_own_rows(const Pass *p)
+{
+	return list_length(bifang_feeds_of(RelationGetRelid(p->e->table), true)) == 1 &&
+		   bifang_event_columns_has_rows(&p->columns);
+}
+
 static bool
 follows_stored_rows(const Pass *p, const Change *c)
 {
 	return c->event.entry == 0 && bifang_event_columns_are_new(&p->columns, c->states) &&
-		   list_length(bifang_feeds_of(RelationGetRelid(p->e->table), true)) == 1 &&
-		   bifang_event_columns_has_rows(&p->columns);
+		   has_own_rows(p);
 }
 
 static void
@@ -318,7 +325,7 @@ lacks_beginning(const Pass *p)
 		is_cut |= pins->sources[i].offset_start > 0;
 	return e->is_new && is_cut && e->feed->envelope != BF_ENVELOPE_NONE &&
 		   e->feed->snapshots != BF_SNAPSHOTS_MERGE && e->past.snapshot.first_ns == 0 &&
-		   p->columns.emptied.next_offset == 0 && !bifang_event_columns_has_rows(&p->columns);
+		   p->columns.emptied.next_offset == 0 && !has_own_rows(p);
 }
 
 /* A first row that its last row has overtaken moves the snapshot's truncate back. A snapshot's row

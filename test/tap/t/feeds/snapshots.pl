@@ -114,6 +114,10 @@ for my $n (1, 3)
 	sql(qq{INSERT INTO cut${n}_raw (partition, value) SELECT 0, convert_to(replace('$_->[1]', '"op"', format('"pad": "%s", "op"', string_agg(md5(random()::text), ''))), 'UTF8')
 		FROM generate_series(1, 29000)}) for $snapshot->(1 .. 6), $last->(7);
 	like(sql($_), qr/^55000: .*no longer has its first change events/, "a new feed refuses a topic without its start: $_") for "TABLE cut$n", "SELECT bifang.ingest('cut$n', 1)";
+	like(sql("SELECT FROM bifang.seek_feed('cut${n}_topic', 0)") . rows("cut$n"), qr/^55000/, '... also after a rewind');
+	peer("create beside$n 1");
+	like(sql(qq{BEGIN; CREATE FOREIGN TABLE beside$n () INHERITS (cut$n) SERVER k OPTIONS (topic 'beside$n', feeds_parent 'true', value 'json', envelope 'debezium');
+		INSERT INTO cut$n VALUES (0); TABLE cut$n}) . sql('ROLLBACK'), qr/^55000/, '... and beside rows that may be those of another feed');
 	is(sql("BEGIN; INSERT INTO cut$n VALUES (0); SELECT min(id), max(id) FROM cut$n") . sql('ROLLBACK'), '0|7', '... unless the table was loaded');
 	becomes("cut$n", [ $snapshot->(1), $last->(2) ], '(1)(2)', '... or gets a snapshot');
 
