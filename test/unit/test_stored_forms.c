@@ -90,19 +90,20 @@ TEST(stored_ingest_offsets)
 										  "all 99999999999999999999/a"};
 	BfIngestOffsets o;
 
-	REQUIRE_OK(
-		bf_ingest_offsets_parse(test_arena(),
-								"some truncated@1:2:-3:4 snapshot@1:3:3:2:0 accepted@1 "
-								"positions@70:3:-1:50:1:9 "
-								"columns@0:1:0:-1:0:4:2:0:-1:1:9:0:0:0:0:0:7:4000000001:9 "
-								"columns@0:0:0:0:0:0:0:0:0:0:0:2:0:-1:1:9:11 keys@0:1 keys@1:2 "
-								"keys@2:0:4000000000 keys@3:1 keys@9:5 schemas@7:-1 10/w/x 0/",
-								&o, &test_err));
+	REQUIRE_OK(bf_ingest_offsets_parse(
+		test_arena(),
+		"some truncated@1:2:-3:4 snapshot@1:3:3:2:0 accepted@1 "
+		"positions@70:3:-1:50:1:9 "
+		"columns@0:1:0:-1:0:4:2:0:-1:1:9:0:0:0:0:0:7:4000000001:9 "
+		"columns@0:0:0:0:0:0:0:0:0:0:0:2:0:-1:1:9:11 ranks@2:0:1 keys@0:1 keys@1:2 "
+		"keys@2:0:4000000000 keys@3:1 keys@9:5 schemas@7:-1 10/w/x 0/",
+		&o, &test_err));
 	EXPECT(!o.all && o.n == 2 && o.offsets[0] == 10 && strcmp(o.witnesses[0], "w/x") == 0);
 	EXPECT(o.past.truncate.order.lsn == -3 && o.past.schema_ids[1] == -1);
 	EXPECT(bf_ingest_snapshot_is_open(&o.past.snapshot) && o.past.snapshot.end_ns == 2);
 	EXPECT(o.past.snapshot.newest.row == BF_SNAPSHOT_MANY_ROWS &&
 		   o.past.snapshot.previous.position == 50);
+	EXPECT(o.past.columns[2].rank == 1 && o.past.columns[3].rank == 0);
 	EXPECT(o.past.n_columns == 4 && o.past.columns[1].id == 4000000001 &&
 		   o.past.columns[2].last.next_offset == 9 && o.past.columns[3].gap.partition == 1);
 	EXPECT(o.past.n_trust == 10 && o.past.trust[2].keys[0] == 4000000000 &&

@@ -410,7 +410,7 @@ static BfStatus
 put_change(BfValueDecoder *d, int32_t row, BfError *err)
 {
 	const BfView key = bytes_of(d, &d->spec->key);
-	size_t size = sizeof(BfEvent) + (size_t) d->survey.names.n_columns;
+	size_t size = sizeof(BfEvent) + BF_MEMBER_BYTES * (size_t) d->survey.names.n_columns;
 	BfEvent change = {.entry = d->in->entry[d->record],
 					  .order = {-1, -1, -1},
 					  .source_ms = d->survey.place.source_ms,

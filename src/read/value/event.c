@@ -84,11 +84,9 @@ read_envelope(BfiEvents *e, BfEvent *change, BfError *err)
 	change->order.lsn =
 		number_of(bfi_json_member(bfi_json_member(event, "source"), "lsn"), INT64_MAX);
 	change->order.event_ns = bfi_event_time(event);
+	change->has_version = bfi_json_member(bfi_json_member(event, "source"), "version") != NULL;
 	if (bfi_json_is_string(op, "r"))
-	{
 		change->snapshot = snapshot_of(bfi_json_member(event, "source"));
-		change->has_version = bfi_json_member(bfi_json_member(event, "source"), "version") != NULL;
-	}
 	if (bfi_json_is_string(op, "c") || bfi_json_is_string(op, "r") || bfi_json_is_string(op, "u"))
 		BF_DATA(err, s->changed != NULL && s->changed == bfi_json_member(event, "after"), -1,
 				"the change event has no row in \"after\"");

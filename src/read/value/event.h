@@ -88,11 +88,14 @@ typedef enum BfEventMember
 /* The upper bits of such a byte have the column's stage (member_names.h). */
 #define BF_MEMBER_STAGE_SHIFT 4
 #define BF_MEMBER_STAGE_MAX 15
+/* Of a column's state and rank. */
+#define BF_MEMBER_BYTES 3
 
 /*
  * Describes one change event. It is the value of a decoder's change field, where it need not be
  * aligned. A byte with a BfEventMember follows it for each field of the schema, and then for each
- * dropped column. The record's key comes last, if it has no row.
+ * dropped column. Then each has a uint16_t with its rank (member_order.h). The record's key comes
+ * last, if it has no row.
  */
 typedef struct BfEvent
 {

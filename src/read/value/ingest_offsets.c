@@ -11,6 +11,7 @@
 #define ACCEPTED "accepted@"
 #define POSITIONS "positions@"
 #define COLUMNS "columns@"
+#define RANKS "ranks@"
 #define KEYS "keys@"
 #define LAST "last@"
 #define EXPIRED "expired@"
@@ -96,6 +97,19 @@ append_columns(BfBuffer *text, const BfIngestPast *past, BfError *err)
 }
 
 static BfStatus
+append_ranks(BfBuffer *text, const BfIngestPast *past, BfError *err)
+{
+	int32_t n = past->n_columns;
+
+	while (n > 0 && past->columns[n - 1].rank == 0)
+		n--;
+	for (int32_t i = 0; i < n; i++)
+		BF_TRY(
+			bf_buffer_printf(text, err, "%s%d", i == 0 ? " " RANKS : ":", past->columns[i].rank));
+	return BF_OK;
+}
+
+static BfStatus
 append_past(BfBuffer *text, const BfIngestPast *past, BfError *err)
 {
 	const BfIngestTruncate *t = &past->truncate;
@@ -115,6 +129,7 @@ append_past(BfBuffer *text, const BfIngestPast *past, BfError *err)
 	if (s->newest.position > 0)
 		BF_TRY(append_runs(text, &s->newest, &s->previous, err));
 	BF_TRY(append_columns(text, past, err));
+	BF_TRY(append_ranks(text, past, err));
 	for (int32_t p = 0; p < past->n_trust; p++)
 	{
 		const BfEventTrust *trust = &past->trust[p];
@@ -261,6 +276,13 @@ read_columns(BfArena *a, const char *numbers, BfIngestPast *past, BfError *err)
 	return BF_OK;
 }
 
+static void
+read_ranks(const char *numbers, const BfIngestPast *past)
+{
+	for (int32_t i = 0; i < past->n_columns; i++)
+		past->columns[i].rank = (uint16_t) next_number(&numbers);
+}
+
 static BfStatus
 read_word(BfArena *a, char *word, BfIngestOffsets *out, BfError *err)
 {
@@ -290,6 +312,8 @@ read_word(BfArena *a, char *word, BfIngestOffsets *out, BfError *err)
 		read_runs(numbers, &past->snapshot);
 	else if (strncmp(word, COLUMNS, strlen(COLUMNS)) == 0)
 		return read_columns(a, numbers, past, err);
+	else if (strncmp(word, RANKS, strlen(RANKS)) == 0)
+		read_ranks(numbers, past);
 	else if (strncmp(word, KEYS, strlen(KEYS)) == 0)
 		return read_trust(a, numbers, past, err);
 	else if (strncmp(word, LAST, strlen(LAST)) == 0)

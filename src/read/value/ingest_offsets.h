@@ -13,6 +13,7 @@
  *   positions@<newest>:<previous>                          its BfSnapshotRuns, of three numbers
  *   columns@<stage>:<first>:<last>:<gap>:<id>:<id>...      BfWatchedColumns that differ only in
  *                                                          their ids; a place is five numbers
+ *   ranks@<rank>:<rank>...                                 of each of those columns
  *   keys@<partition>:<excess>:<hash>:<hash>...             for each partition with doubted keys
  *   last@<letters>                                         each partition's BfEventLast, or -
  *   expired@<time>:<rule>                                  what the table's retention has deleted
@@ -87,6 +88,7 @@ typedef struct BfWatchedColumn
 	BfEventPlace first; /* for stage 0, of any stage */
 	BfEventPlace last;
 	BfEventPlace gap; /* for stage 0, the last event that lacks the column */
+	uint16_t rank;	  /* for stage 0 (member_order.h) */
 } BfWatchedColumn;
 
 /* What the ingested records mean for those that follow. */

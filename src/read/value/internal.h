@@ -387,7 +387,7 @@ typedef struct BfiSurvey
 	bool reads_all;		  /* a column has the whole row */
 	uint64_t shapes[BFI_SURVEY_SHAPES];
 	uint64_t shape;	 /* of the last row: a hash of its members' names and their meanings */
-	uint8_t *states; /* BfEventMember, for rows of `states_shape` */
+	uint8_t *states; /* the bytes behind a BfEvent, for rows of `states_shape` */
 	uint64_t states_shape;
 } BfiSurvey;
 

@@ -66,7 +66,7 @@ bfi_survey_init(BfArena *a, const BfValueSpec *spec, const BfValueSurvey *to, Bf
 	s->chooses_paths = s->names.n > 0;
 	BF_NEW(a, s->own, s->names.n_columns, err);
 	BF_NEW(a, s->paths, s->names.n_columns, err);
-	BF_NEW(a, s->states, s->names.n_columns, err);
+	BF_NEW(a, s->states, BF_MEMBER_BYTES * s->names.n_columns, err);
 	for (int32_t f = spec->reason_field + 1; f < spec->schema.n_fields; f++)
 	{
 		const BfValueMember *m = &spec->members[f];
@@ -304,6 +304,25 @@ state_of(const BfiSurvey *s, const BfJsonNode *row, int32_t f)
 			   : BF_MEMBER_ABSENT;
 }
 
+/* A name that has passed on may be another column's, and Protobuf's fields have no fixed order. */
+static uint16_t
+rank_of(const BfiSurvey *s, const BfJsonNode *row, int32_t f)
+{
+	const char *name = member_in_row(&s->paths[f]);
+	const BfJsonNode *member = NULL;
+	uint16_t rank = 1;
+
+	if ((s->states[f] & (BF_MEMBER_PRESENT | BF_MEMBER_LOST_NAME)) == BF_MEMBER_PRESENT &&
+		name != NULL && s->spec->value.encoding.format != BF_VALUES_PROTOBUF &&
+		bf_member_names_is_always_sent(&s->names, f))
+		member = bfi_json_member(row, name);
+	if (member == NULL)
+		return 0;
+	for (const BfJsonNode *m = row + 1; m < member && rank < UINT16_MAX; m += m->n_nodes)
+		rank++;
+	return rank;
+}
+
 /* A document of MongoDB is a string, or has the member "_id" if it is flattened. */
 void
 bfi_survey_states(BfiSurvey *s, const BfiSource *value, uint8_t *states)
@@ -313,9 +332,15 @@ bfi_survey_states(BfiSurvey *s, const BfiSource *value, uint8_t *states)
 	if (row == NULL || (value->changed == NULL && bfi_json_member(row, "_id") != NULL))
 		return;
 	for (int32_t f = 0; s->shape != s->states_shape && f < s->names.n_columns; f++)
+	{
+		uint16_t rank;
+
 		s->states[f] = state_of(s, row, f);
+		rank = rank_of(s, row, f);
+		memcpy(s->states + s->names.n_columns + (size_t) f * sizeof rank, &rank, sizeof rank);
+	}
 	s->states_shape = s->shape;
-	memcpy(states, s->states, (size_t) s->names.n_columns);
+	memcpy(states, s->states, BF_MEMBER_BYTES * (size_t) s->names.n_columns);
 }
 
 /* Records of one schema all have the same members, so there a new one can replace another. */

@@ -18,10 +18,11 @@
 void
 bifang_event_columns_watch(BifangEventColumns *c, BifangScan *scan)
 {
+	BfArena *a = bifang_arena(bifang_scan_context(scan), "columns", BIFANG_ARENA_MAX_METADATA);
+
 	c->scan = scan;
-	BIFANG_CALL(bf_column_watch_begin,
-				bifang_arena(bifang_scan_context(scan), "columns", BIFANG_ARENA_MAX_METADATA),
-				bifang_records_spec(scan), c->past, &c->watch);
+	BIFANG_CALL(bf_column_watch_begin, a, bifang_records_spec(scan), c->past, &c->watch);
+	BIFANG_CALL(bf_member_order_begin, a, &c->watch, &c->order);
 }
 
 void
@@ -142,6 +143,7 @@ bifang_event_columns_note(BifangEventColumns *c, int32 partition, const BfEvent 
 			&err, psprintf("%s-%d", bifang_to_utf8(c->feed->topic), c->watch.bad_partition));
 		bifang_report(&err);
 	}
+	bf_member_order_note(&c->order, &c->watch, partition, change, states);
 	if (bms_is_empty(c->unseen) || c->watch.names.spec->only_surveys || c->emptied.next_offset > 0)
 		return;
 	for (const BifangColumn *column = columns; column < columns + n - 1; column++)
@@ -233,15 +235,33 @@ ambiguous_error(const BifangEventColumns *c, const BfMemberName *name)
 						 c->feed->accept_reuse != NULL ? "SET" : "ADD", (int64) name->until_ms));
 }
 
+static ErrorData *
+moved_error(const BifangEventColumns *c, int32 column)
+{
+	return BIFANG_NEW(
+		ErrorData, .sqlerrcode = ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+		.message =
+			psprintf("the member %s has changed its place in the events of topic \"%s\"",
+					 bifang_shown(c->watch.names.spec->schema.fields[column].name), c->feed->topic),
+		.detail =
+			pstrdup("The source may have dropped and added the column, or swapped two names."),
+		.hint = pstrdup("Take a new snapshot of the source, with snapshots 'replace'. If only the "
+						"order of its columns has changed, set the feed's option \"may_be_absent\" "
+						"until it has caught up."));
+}
+
 /* The error is about the latest name in doubt, whose time covers the others. */
 ErrorData *
 bifang_event_columns_end(BifangEventColumns *c)
 {
 	const BfMemberNames *m = &c->watch.names;
+	const int32 moved = bf_member_order_end(&c->order, &c->watch, &c->emptied);
 	const BfMemberName *latest = NULL;
 
 	bf_column_watch_truncate(&c->watch, &c->emptied);
 	bifang_event_columns_keep(c);
+	if (moved >= 0)
+		return moved_error(c, moved);
 	for (const BfMemberName *name = m->names; name < m->names + m->n; name++)
 	{
 		const BfNameDoubt doubt = judge_name(c, name);

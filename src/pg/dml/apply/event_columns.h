@@ -10,7 +10,7 @@
 
 #include "postgres.h"
 
-#include "read/value/source_columns.h"
+#include "read/value/member_order.h"
 #include "pg/catalog/feeds.h"
 #include "pg/scan/read/scan.h"
 
@@ -26,10 +26,11 @@ typedef struct BifangEventColumns
 
 	BifangScan *scan;
 	BfColumnWatch watch;
+	BfMemberOrder order;
 	int32 n_watched;	  /* number of the watch's columns that have notes */
 	Bitmapset *unseen;	  /* the watch's columns of which no ingested event has told anything */
-	bool has_guessed;	  /* BfColumnWatch.has_guessed of any scan so far */
 	Bitmapset *compared;  /* those of them that were compared with the stored rows */
+	bool has_guessed;	  /* BfColumnWatch.has_guessed of any scan so far */
 	BfEventPlace emptied; /* the last truncate */
 } BifangEventColumns;
 

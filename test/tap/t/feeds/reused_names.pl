@@ -70,6 +70,31 @@ for my $n (1, 3)
 		is(accept_reuse("$name$n") . accept_reuse("$name$n"), 10, '... but does not accept the next change');
 	}
 
+	my $own = sub { return map { [ $_->[0], $_->[1] =~ s/"source": \{/$&"version": "3", /r, $_->[2] ] } @_; };
+	my $moved = qr/the member v has changed its place.*HINT: .*new snapshot.*"may_be_absent"/s;
+	for my $way (qw(copied followed accepted))
+	{
+		my $name = "moved_$way$n";
+
+		fed($name, $n, 'w text, v text, id int', 'id', $debezium);
+		becomes($name, [ $own->(changes('"id": 1, "v": "a", "w": "b"')) ], '(b,a,1)', "Debezium's members need not have the order of the lake table");
+		stops($name, [ $own->(changes('"id": 3, "w": "c", "v": "d"', '"id": 2, "w": "c", "v": "d"')) ], $moved, '... but a change of their order stops the feed');
+		if ($way eq 'accepted')
+		{
+			sql("ALTER FOREIGN TABLE ${name}_topic OPTIONS (may_be_absent 'true'); SELECT bifang.ingest('$name'); ALTER FOREIGN TABLE ${name}_topic OPTIONS (DROP may_be_absent)");
+			becomes($name, [ $own->(changes('"id": 2, "w": "e", "v": "f"')) ], '(b,a,1)(c,d,3)(e,f,2)', '... until an option has let it pass');
+			next;
+		}
+		alter($name, 'RENAME v TO u; RENAME w TO v; RENAME u TO w') if $way eq 'followed';
+		becomes($name, [ $own->(snapshot('"id": 1, "w": "x", "v": "x"', '"id": 2, "w": "y", "v": "y"')) ], '(x,x,1)(y,y,2)', '... until a snapshot has come');
+		goes_on($name, "SELECT FROM bifang.seek_feed('${name}_topic', 0)", '(x,x,1)(y,y,2)', '... also after a rewind');
+	}
+	fed("moved$n", $n, 'id int, v text, w text', 'id', $debezium);
+	stops("moved$n", [ $own->(snapshot('"id": 1, "v": "a", "w": "b"', '"id": 2, "v": "a", "w": "b"'), changes('"id": 3, "w": "c", "v": "d"')) ], $moved,
+		'an earlier snapshot does not count');
+	fed("unordered$n", $n, 'id int, v text', 'id', $debezium);
+	becomes("unordered$n", [ changes('"id": 1, "v": "a"', '"v": "b", "id": 2') ], '(1,a)(2,b)', 'other producers keep no order');
+
 	my $t = "copied$n";
 	fed($t, $n, 'id int, v text', 'id', $debezium);
 	send_to($t, snapshot('"id": 1, "v": "a"', '"id": 2, "v": "b"'));
