@@ -160,7 +160,7 @@
 	X(may_be_absent, "may_be_absent", BOOL, ON_TABLE, \
 	  VALUE("false"), ANYONE, CLUSTERS, \
 	  "Any member may be absent from a change event, as with a producer that leaves out NULLs. " \
-	  "The feed then notices no dropped column.") \
+	  "The feed then notices no dropped or moved column.") \
 	X(snapshots, "snapshots", SNAPSHOTS, ON_TABLE, \
 	  VALUE("error"), ANYONE, CLUSTERS, \
 	  "What a feed does when Debezium sends its table again: stop, replace all rows, or keep " \
@@ -799,7 +799,7 @@
 	X(may_be_absent, "may_be_absent", BOOL, ON_COLUMN, \
 	  VALUE("false"), ANYONE, CLUSTERS, \
 	  "A change event may lack the member although stored rows have it, so the column can " \
-	  "outlive that of its source.") \
+	  "outlive that of its source. The member may also change its place.") \
 	X(if_absent, "if_absent", TEXT, ON_COLUMN, \
 	  TOLD("null; on a feed the column's default"), ANYONE, RECORDS, \
 	  "The member's value in records that lack it, as JSON. ADD COLUMN sets it on a feed of " \

@@ -162,7 +162,7 @@ sub reuse_name
 	catch_up($s);
 	for my $table (map { "$s->{name}_$_" } qw(late early))
 	{
-		like(($node->psql('postgres', "TABLE $table"))[2], qr/member quantity has changed its place/, "$table notices $statement");
+		like(($node->psql('postgres', "TABLE $table"))[2], qr/column "quantity" has changed its place/, "$table notices $statement");
 		sql("ALTER TABLE $table $statement");
 		like(($node->psql('postgres', "TABLE $table"))[2], qr/do not tell when the name quantity passed/, "$table stops after $statement");
 	}

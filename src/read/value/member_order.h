@@ -12,14 +12,20 @@
 
 #include "read/value/source_columns.h"
 
-/* The state of one pass. */
+/* Further orders in one pass are not compared. */
+#define BF_MEMBER_ORDERS_MAX 64
+
+typedef struct BfRowOrder
+{
+	uint16_t *ranks;   /* by column */
+	BfEventPlace last; /* event with them; all zero: it was ingested before this pass */
+} BfRowOrder;
+
+/* The different orders that one pass has met. */
 typedef struct BfMemberOrder
 {
-	uint16_t *ranks;	 /* by column, in the latest event */
-	uint16_t *own;		 /* room for those of the current event */
-	BfEventPlace latest; /* all zero: it was ingested before this pass */
-	int32_t moved;		 /* a column that has fallen behind another; -1: none has */
-	BfEventPlace before; /* the last event with an earlier order, as `latest` */
+	BfRowOrder rows[BF_MEMBER_ORDERS_MAX];
+	int32_t n;
 } BfMemberOrder;
 
 /* Begins with the ranks in the watch's notes. */

@@ -308,11 +308,12 @@ state_of(const BfiSurvey *s, const BfJsonNode *row, int32_t f)
 static uint16_t
 rank_of(const BfiSurvey *s, const BfJsonNode *row, int32_t f)
 {
+	const BfMemberName *held = bf_member_names_held(&s->names, f);
 	const char *name = member_in_row(&s->paths[f]);
 	const BfJsonNode *member = NULL;
 	uint16_t rank = 1;
 
-	if ((s->states[f] & (BF_MEMBER_PRESENT | BF_MEMBER_LOST_NAME)) == BF_MEMBER_PRESENT &&
+	if ((s->states[f] & BF_MEMBER_PRESENT) != 0 && (held == NULL || held->next == NULL) &&
 		name != NULL && s->spec->value.encoding.format != BF_VALUES_PROTOBUF &&
 		bf_member_names_is_always_sent(&s->names, f))
 		member = bfi_json_member(row, name);

@@ -143,7 +143,6 @@ bifang_event_columns_note(BifangEventColumns *c, int32 partition, const BfEvent 
 			&err, psprintf("%s-%d", bifang_to_utf8(c->feed->topic), c->watch.bad_partition));
 		bifang_report(&err);
 	}
-	bf_member_order_note(&c->order, &c->watch, partition, change, states);
 	if (bms_is_empty(c->unseen) || c->watch.names.spec->only_surveys || c->emptied.next_offset > 0)
 		return;
 	for (const BifangColumn *column = columns; column < columns + n - 1; column++)
@@ -157,6 +156,14 @@ bifang_event_columns_note(BifangEventColumns *c, int32 partition, const BfEvent 
 		c->compared = bms_add_member(c->compared, f);
 		check_stored_rows(c, column, partition, change);
 	}
+}
+
+void
+bifang_event_columns_note_order(BifangEventColumns *c, int32 partition, const BfEvent *change,
+								const uint8 *states)
+{
+	if (change->kind == BF_EVENT_ROW)
+		bf_member_order_note(&c->order, &c->watch, partition, change, states);
 }
 
 bool
@@ -240,14 +247,14 @@ moved_error(const BifangEventColumns *c, int32 column)
 {
 	return BIFANG_NEW(
 		ErrorData, .sqlerrcode = ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
-		.message =
-			psprintf("the member %s has changed its place in the events of topic \"%s\"",
-					 bifang_shown(c->watch.names.spec->schema.fields[column].name), c->feed->topic),
+		.message = psprintf(
+			"the member of column \"%s\" has changed its place in the events of topic \"%s\"",
+			bifang_shown(c->watch.names.spec->schema.fields[column].name), c->feed->topic),
 		.detail =
 			pstrdup("The source may have dropped and added the column, or swapped two names."),
-		.hint = pstrdup("Take a new snapshot of the source, with snapshots 'replace'. If only the "
-						"order of its columns has changed, set the feed's option \"may_be_absent\" "
-						"until it has caught up."));
+		.hint = pstrdup(
+			"Take a new snapshot of the source, with snapshots 'replace'. If a column "
+			"has only moved, set its option \"may_be_absent\" until the feed has caught up."));
 }
 
 /* The error is about the latest name in doubt, whose time covers the others. */

@@ -41,6 +41,9 @@ extern void bifang_event_columns_begin(BifangEventColumns *c);
 /* Takes the change that the scan has just read, and raises if it shows a dropped column. */
 extern void bifang_event_columns_note(BifangEventColumns *c, int32 partition, const BfEvent *change,
 									  const uint8 *states);
+/* Takes it again if no truncate has removed its row. */
+extern void bifang_event_columns_note_order(BifangEventColumns *c, int32 partition,
+											const BfEvent *change, const uint8 *states);
 /* True if the change has members, and no ingested event has had any. */
 extern bool bifang_event_columns_are_new(const BifangEventColumns *c, const uint8 *states);
 /* Has the table any stored row? */

@@ -433,6 +433,8 @@ take_change(Pass *p)
 		take_snapshot(p, &c, has_restarted || verdict == BF_VERDICT_NEW_SNAPSHOT);
 	if (!e->rereading)
 		bifang_event_columns_note(&p->columns, c.partition, &c.event, c.states);
+	if (!e->rereading && counts)
+		bifang_event_columns_note_order(&p->columns, c.partition, &c.event, c.states);
 	if (counts && bf_event_has_key(kind) && !p->met_truncate)
 		apply_change(p, &c);
 	p->seen.last_partition = c.partition;

@@ -71,7 +71,7 @@ for my $n (1, 3)
 	}
 
 	my $own = sub { return map { [ $_->[0], $_->[1] =~ s/"source": \{/$&"version": "3", /r, $_->[2] ] } @_; };
-	my $moved = qr/the member v has changed its place.*HINT: .*new snapshot.*"may_be_absent"/s;
+	my $moved = qr/column "v" has changed its place.*HINT: .*new snapshot.*"may_be_absent"/s;
 	for my $way (qw(copied followed accepted))
 	{
 		my $name = "moved_$way$n";
@@ -81,14 +81,23 @@ for my $n (1, 3)
 		stops($name, [ $own->(changes('"id": 3, "w": "c", "v": "d"', '"id": 2, "w": "c", "v": "d"')) ], $moved, '... but a change of their order stops the feed');
 		if ($way eq 'accepted')
 		{
-			sql("ALTER FOREIGN TABLE ${name}_topic OPTIONS (may_be_absent 'true'); SELECT bifang.ingest('$name'); ALTER FOREIGN TABLE ${name}_topic OPTIONS (DROP may_be_absent)");
+			sql("ALTER FOREIGN TABLE ${name}_topic ALTER v OPTIONS (may_be_absent 'true'); SELECT bifang.ingest('$name'); ALTER FOREIGN TABLE ${name}_topic ALTER v OPTIONS (DROP may_be_absent)");
 			becomes($name, [ $own->(changes('"id": 2, "w": "e", "v": "f"')) ], '(b,a,1)(c,d,3)(e,f,2)', '... until an option has let it pass');
 			next;
 		}
 		alter($name, 'RENAME v TO u; RENAME w TO v; RENAME u TO w') if $way eq 'followed';
 		becomes($name, [ $own->(snapshot('"id": 1, "w": "x", "v": "x"', '"id": 2, "w": "y", "v": "y"')) ], '(x,x,1)(y,y,2)', '... until a snapshot has come');
 		goes_on($name, "SELECT FROM bifang.seek_feed('${name}_topic', 0)", '(x,x,1)(y,y,2)', '... also after a rewind');
+		goes_on($name, "SELECT FROM bifang.seek_feed('${name}_topic', 0, partition => 1)", '(x,x,1)(y,y,2)', '... of one partition') if $n > 1;
 	}
+	fed("overtaken$n", $n, 'id int, v text, w text', 'id', $debezium);
+	send_to("overtaken$n", $own->(changes('"id": 1, "v": "a", "w": "b"', '"id": 2, "w": "c", "v": "d"')));
+	alter("overtaken$n", 'DROP w');
+	stops("overtaken$n", [ $own->(changes('"id": 3, "v": "e"')) ], $moved, 'a column that was dropped since still shows the move');
+	fed("gone$n", $n, 'id int, w text', 'id', "$debezium, dropped_columns 'v'");
+	becomes("gone$n", [ $own->(changes('"id": 1, "v": "a", "w": "b"', '"id": 2, "w": "c", "v": "d"')) ], '(1,b)(2,c)', '... but may move itself');
+	becomes("gone$n", [ [ undef, qq({"op": "t", "source": {"ts_ms": @{[ now_ms() ]}}}) ] ], q{}, 'a truncate');
+	becomes("gone$n", [ $own->(changes('"w": "e", "id": 3')) ], '(3,e)', '... ends the old order');
 	fed("moved$n", $n, 'id int, v text, w text', 'id', $debezium);
 	stops("moved$n", [ $own->(snapshot('"id": 1, "v": "a", "w": "b"', '"id": 2, "v": "a", "w": "b"'), changes('"id": 3, "w": "c", "v": "d"')) ], $moved,
 		'an earlier snapshot does not count');
