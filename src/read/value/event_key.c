@@ -206,11 +206,12 @@ bfi_event_compare_key(BfiEvents *e, int32_t row, BfEventKey *out, BfError *err)
 static const BfJsonNode *
 member_read(const BfiMemberColumn *c, const BfJsonNode *object)
 {
-	const BfJsonNode *found = bfi_json_member(object, c->path.name != NULL ? c->path.name : "");
+	const BfJsonNode *found =
+		bfi_json_spelled(object, c->path.name != NULL ? c->path.name : "", c->path.is_exact);
 	const char *step = c->path.steps;
 
 	for (int32_t i = 0; found == NULL && i < c->path.n_steps; i++, step += strlen(step) + 1)
-		found = bfi_json_member(object, step);
+		found = bfi_json_spelled(object, step, c->path.is_exact && i == c->path.n_steps - 1);
 	return found;
 }
 
@@ -220,7 +221,8 @@ is_in_primary_key(const BfiEvents *e, const BfJsonNode *key, const BfJsonNode *m
 	for (const BfiMemberColumn *c = e->columns; c < e->columns + e->n_columns; c++)
 		if (c->member->in_primary_key &&
 			(member_read(c, key) == member ||
-			 bfi_json_member(key, reads_document_id(c) ? "id" : c->key_name) == member))
+			 bfi_json_spelled(key, reads_document_id(c) ? "id" : c->key_name, c->path.is_exact) ==
+				 member))
 			return true;
 	return false;
 }

@@ -346,8 +346,8 @@ typedef struct BfiScalar
 extern bool bfi_differs_in_case(const char *name, BfView member);
 /* The name or path of the value's member that the field reads, or NULL. */
 extern const char *bfi_name_read_by(const BfValueSpec *spec, int32_t field);
-/* Do two columns read this name of the value in different letter case? Each then reads only its own
- * spelling. */
+/* Is this name of the value ignored, or read by two columns in different letter case? A column then
+ * reads only its own spelling. */
 extern bool bfi_name_is_exact(const BfValueSpec *spec, const char *name);
 /* For errors: the beginning of the text on one line, with a blank before it. */
 extern void bfi_quote(BfView text, char out[BFI_QUOTE_BYTES]);

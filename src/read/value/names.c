@@ -51,6 +51,10 @@ bfi_name_is_exact(const BfValueSpec *spec, const char *name)
 {
 	const char *first = NULL;
 
+	for (char *const *ignored = spec->ignored_members; ignored != NULL && *ignored != NULL;
+		 ignored++)
+		if (bf_ascii_same(*ignored, name))
+			return true;
 	for (int32_t f = spec->reason_field + 1; f < spec->schema.n_fields; f++)
 	{
 		const char *read = bfi_name_read_by(spec, f);

@@ -344,6 +344,25 @@ bfi_survey_states(BfiSurvey *s, const BfiSource *value, uint8_t *states)
 	memcpy(states, s->states, BF_MEMBER_BYTES * (size_t) s->names.n_columns);
 }
 
+static bool
+is_name_of_column(const BfValueSpec *spec, BfView member)
+{
+	for (int32_t f = spec->reason_field + 1; f < spec->schema.n_fields; f++)
+		if (spec->members[f].is_named && is_named(bfi_name_read_by(spec, f), member, true))
+			return true;
+	return false;
+}
+
+/* An option that names another spelling does not tell whether the column should read that too. */
+static bool
+may_be_meant(const BfiSurvey *s, const BfiMemberColumn *c, const BfJsonNode *row, BfView member)
+{
+	if (c->path.is_exact && bfi_differs_in_case(c->path.steps, member) &&
+		!is_name_of_column(s->spec, member))
+		return true;
+	return bfi_names_are_alike(c->path.steps, member) && !is_read(s, row, member);
+}
+
 /* Records of one schema all have the same members, so there a new one can replace another. */
 BfStatus
 bfi_survey_absent(const BfiSurvey *s, const BfiMemberColumn *c, BfError *err)
@@ -355,7 +374,7 @@ bfi_survey_absent(const BfiSurvey *s, const BfiMemberColumn *c, BfError *err)
 	if (row == NULL)
 		return BF_OK;
 	for (const BfJsonNode *m = row + 1; m < row + row->n_nodes; m += m->n_nodes)
-		if (bfi_names_are_alike(c->path.steps, m->name) && !is_read(s, row, m->name))
+		if (may_be_meant(s, c, row, m->name))
 		{
 			bfi_quote(m->name, name);
 			bf_error(err, BF_ERR_CORRUPT, "the record has no member of this name, but one called%s",

@@ -38,11 +38,26 @@ goes_on('renamed', 'ALTER TABLE renamed RENAME x TO "A"', '(1,low,up)(2,low,up)'
 fed('ignored', 1, 'id int, a text', 'id', "$debezium, ignored_members 'A'");
 becomes('ignored', [ row('"id": 1, "A": "up", "a": "low"') ], '(1,low)', 'one spelling can be ignored');
 
+stops('ignored', [ row('"id": 2, "A": "secret"') ], qr/no member of this name, but one called A\n/, '... and is not read when the other is gone');
+
+for my $form ([ change => $debezium, \&row ], [ record => q{, value 'json'}, sub { [ undef, "{$_[0]}" ] } ])
+{
+	my ($name, $options, $make) = @$form;
+
+	fed($name, 1, 'id int, seenat text, raw text', 'id', $options);
+	sql("ALTER FOREIGN TABLE ${name}_topic ALTER raw OPTIONS (member 'seenAt')");
+	stops($name, [ $make->('"id": 1, "seenAt": "x"') ], qr/one called seenAt\n.*HINT: .*"member"/s, "$name: only an option has the other spelling");
+	goes_on($name, "ALTER FOREIGN TABLE ${name}_topic ALTER seenat OPTIONS (member 'seenAt')", '(1,x,x)', '... and both columns may read it');
+}
+
+fed('keyed', 1, 'id int, "ID" int', '"ID"', $debezium);
+stops('keyed', [ map { [ qq({"id": $_}), row(qq{"id": $_, "ID": 5})->[1] ] } 1, 2 ], qr/another primary key/, 'the key of the source has the other spelling');
+
 fed('folded', 1, 'id int, name text', 'id', $debezium);
 becomes('folded', [ row('"ID": 1, "Name": "a"'), row('"Id": 2, "NAME": "b"') ], '(1,a)(2,b)', 'a single column reads any spelling');
 stops('folded', [ row('"id": 3, "Name": "c", "NAME": "d"') ], qr/no column reads: Name, NAME/, '... but does not choose between two');
 sql(q{ALTER FOREIGN TABLE folded_topic OPTIONS (ignored_members '"NAME"')});
-stops('folded', [], qr/no column reads: Name/, '... also if one is ignored');
+stops('folded', [], qr/but one called Name/, '... also if one is ignored');
 goes_on('folded', q{ALTER FOREIGN TABLE folded_topic ALTER name OPTIONS (member 'Name')}, '(1,a)(2,b)(3,c)', '... until it names the other');
 
 fed('plain', 1, 'e text, "E" text', undef, q{, value 'json'});
