@@ -13,6 +13,7 @@
 #include "utils/timestamp.h"
 
 #include "read/value/event_pass.h"
+#include "pg/catalog/work/feed_statements.h"
 #include "pg/dml/apply/event_columns.h"
 #include "pg/dml/apply/key_changes.h"
 #include "pg/dml/keys/keys.h"
@@ -200,6 +201,35 @@ refuse_snapshot(const BifangEvents *e, const Change *c)
 					 get_rel_name(e->feed->relid))));
 }
 
+static bool
+has_other_feeds(const BifangEvents *e)
+{
+	const Oid relid = RelationGetRelid(e->table);
+
+	return list_length(bifang_feeds_of(relid, true)) > 1 ||
+		   bifang_feed_statements_into(relid) != NIL;
+}
+
+static void
+refuse_truncate(const BifangEvents *e, int32 partition, const BfEvent *at)
+{
+	ereport(
+		ERROR,
+		(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+		 errmsg("\"%s-%d\": the event at offset " INT64_FORMAT
+				" would delete the rows of other feeds",
+				e->feed->topic, partition, (int64) at->entry),
+		 errdetail("\"%s\" has several feeds, and does not know which rows are this one's.",
+				   RelationGetRelationName(e->table)),
+		 at->kind == BF_EVENT_TRUNCATE
+			 ? errhint("Go past the truncate with bifang.seek_feed(), and delete this source's "
+					   "rows from ONLY \"%s\", both in one transaction.",
+					   RelationGetRelationName(e->table))
+			 : errhint("Set option \"snapshots\" of \"%s\" to 'merge', or give the topic a lake "
+					   "table of its own.",
+					   get_rel_name(e->feed->relid))));
+}
+
 static ErrorData *
 first_row_error(const BifangEvents *e)
 {
@@ -222,9 +252,11 @@ beginning_error(const BifangEvents *e)
 		.message = psprintf("topic \"%s\" no longer has its first change events", e->feed->topic),
 		.detail = psprintf("\"%s\" would get only some rows of the source.",
 						   RelationGetRelationName(e->table)),
-		.hint =
-			pstrdup("Take a new snapshot of the source, with snapshots 'replace', or load the "
-					"table's rows. If the remaining events are enough, set snapshots 'merge'."));
+		.hint = pstrdup(
+			has_other_feeds(e)
+				? "Take a new snapshot of the source, or load its rows. Then set snapshots 'merge'."
+				: "Take a new snapshot of the source, with snapshots 'replace', or load the "
+				  "table's rows. If the remaining events are enough, set snapshots 'merge'."));
 }
 
 void
@@ -246,6 +278,8 @@ has_one_partition(const Pass *p)
 static void
 take_truncate(Pass *p, int32 partition, const BfEvent *at, BfEventOrder order, int64 last_offset)
 {
+	if (has_other_feeds(p->e))
+		refuse_truncate(p->e, partition, at);
 	bifang_event_columns_truncate(&p->columns, partition, at);
 	if (p->collects)
 		bifang_key_changes_discard(p->key_changes);
@@ -272,8 +306,7 @@ begin_snapshot(Pass *p, int32 partition, const BfEvent *first)
 static bool
 has_own_rows(const Pass *p)
 {
-	return list_length(bifang_feeds_of(RelationGetRelid(p->e->table), true)) == 1 &&
-		   bifang_event_columns_has_rows(&p->columns);
+	return !has_other_feeds(p->e) && bifang_event_columns_has_rows(&p->columns);
 }
 
 static bool

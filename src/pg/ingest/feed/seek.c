@@ -105,11 +105,11 @@ move_mark(Oid relid, int64 table_id, const BifangOptions *feed, const BifangFeed
 	const BifangFeedMark before = mark;
 	BifangFeedState state;
 
+	bifang_kind_of(feed)->feed->seek(feed, to, &mark);
 	/* A new feed begins there anyway, and checks that its change events are complete. */
-	if (mark.n == 0 && to->offset == 0 && to->partition < 0 && feed->feeds_parent &&
+	if (before.n == 0 && to->offset == 0 && feed->feeds_parent &&
 		feed->envelope != BF_ENVELOPE_NONE)
 		return;
-	bifang_kind_of(feed)->feed->seek(feed, to, &mark);
 	keep_past(&before, &mark, to->offset == 0 && (to->partition < 0 || mark.n == 1));
 	/* One partition does not tell where a snapshot begins and ends, and no seek completes one. */
 	if ((to->partition >= 0 && mark.n > 1) || bf_ingest_snapshot_is_open(&before.past.snapshot))

@@ -4,7 +4,7 @@ use warnings;
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
-use Feeds qw(start_feeds sql fed send_to rows becomes);
+use Feeds qw(start_feeds sql fed send_to rows becomes stops goes_on);
 use Peer;
 
 my ($node, $session) = start_feeds('feed_snapshots');
@@ -115,11 +115,23 @@ for my $n (1, 3)
 		FROM generate_series(1, 29000)}) for $snapshot->(1 .. 6), $last->(7);
 	like(sql($_), qr/^55000: .*no longer has its first change events/, "a new feed refuses a topic without its start: $_") for "TABLE cut$n", "SELECT bifang.ingest('cut$n', 1)";
 	like(sql("SELECT FROM bifang.seek_feed('cut${n}_topic', 0)") . rows("cut$n"), qr/^55000/, '... also after a rewind');
+	like(sql("SELECT FROM bifang.seek_feed('cut${n}_topic', 0, partition => 0)") . rows("cut$n"), qr/^55000/, '... or the rewind of a partition');
 	peer("create beside$n 1");
 	like(sql(qq{BEGIN; CREATE FOREIGN TABLE beside$n () INHERITS (cut$n) SERVER k OPTIONS (topic 'beside$n', feeds_parent 'true', value 'json', envelope 'debezium');
 		INSERT INTO cut$n VALUES (0); TABLE cut$n}) . sql('ROLLBACK'), qr/^55000/, '... and beside rows that may be those of another feed');
 	is(sql("BEGIN; INSERT INTO cut$n VALUES (0); SELECT min(id), max(id) FROM cut$n") . sql('ROLLBACK'), '0|7', '... unless the table was loaded');
 	becomes("cut$n", [ $snapshot->(1), $last->(2) ], '(1)(2)', '... or gets a snapshot');
+
+	fed("shards$n", $n, 'id int', 'id', q{, value 'json', envelope 'debezium', snapshots 'replace'});
+	peer("create shard$n 1");
+	sql(qq{CREATE FOREIGN TABLE shard${n}_raw (partition int, "timestamp" timestamptz, key bytea, value bytea) SERVER k OPTIONS (topic 'shard$n');
+		CREATE FOREIGN TABLE shard${n}_topic () INHERITS (shards$n) SERVER k OPTIONS (topic 'shard$n', feeds_parent 'true', value 'json', envelope 'debezium')});
+	send_to("shard$n", [ undef, $seen->('c', 11, 'false')->[1] ]);
+	stops("shards$n", [ $snapshot->(1), $last->(2) ], qr/would delete the rows of other feeds.*HINT: .*'merge'/s, 'a snapshot does not replace the rows of another feed');
+	goes_on("shards$n", "ALTER FOREIGN TABLE shards${n}_topic OPTIONS (SET snapshots 'merge')", '(1)(11)(2)', '... but is merged with them');
+	send_to("shard$n", [ undef, '{"op": "t", "source": {"ts_ms": 9999999}}' ]);
+	stops("shards$n", [], qr/"shard$n-0": the event at offset 1 would delete.*HINT: .*seek_feed/s, 'nor does a truncate delete them');
+	goes_on("shards$n", "SELECT FROM bifang.seek_feed('shard${n}_topic', 2); DELETE FROM ONLY shards$n WHERE id > 10", '(1)(2)', '... whose hint leads on');
 
 	fed("unmarked$n", $n, 'id int', 'id', q{, value 'json', envelope 'debezium', snapshots 'replace'});
 	becomes("unmarked$n", [ map { $seen->('r', $_, 'true') } 1, 2 ], '(1)(2)', 'a connector that marks no first row marks no last one either');
