@@ -472,8 +472,8 @@ SELECT pg_catalog.pg_extension_config_dump('bifang.release', 'WHERE bifang.check
 
 -- Mirrors -----------------------------------------------------------------------------------------
 
-ALTER TABLE bifang.mirror ADD faults text[], ADD stale_views oid[], ADD incomplete boolean, ADD changed_lsn pg_lsn, ADD history text;
-COMMENT ON COLUMN bifang.mirror.history IS 'The system identifier of the cluster whose WAL has the mirror''s positions.';
+ALTER TABLE bifang.mirror ADD faults text[], ADD stale_views oid[], ADD incomplete boolean, ADD changed_lsn pg_lsn, ADD slot_created_at timestamptz;
+ALTER TABLE bifang.schema_mirror ADD slot_created_at timestamptz;
 UPDATE bifang.mirror SET changed_lsn = applied_lsn;
 ALTER TABLE bifang.schema_mirror_table ADD faults text[], ADD stale_views oid[], ADD incomplete boolean, ADD stopped boolean, ADD ahead oid[], ADD changed_lsn pg_lsn;
 UPDATE bifang.schema_mirror_table t SET changed_lsn = s.applied_lsn FROM bifang.schema_mirror s WHERE s.target_schema = t.target_schema;

@@ -779,7 +779,7 @@ CREATE TABLE bifang.mirror (
 	stale_views oid[],
 	incomplete boolean,
 	changed_lsn pg_lsn,
-	history text
+	slot_created_at timestamptz
 ) USING heap;
 COMMENT ON TABLE bifang.mirror IS
 	'The lake tables that mirror heap tables, and how far each has applied the WAL.';
@@ -795,7 +795,6 @@ COMMENT ON COLUMN bifang.mirror.fields IS 'For each column of the source, the fi
 COMMENT ON COLUMN bifang.mirror.entries IS 'The transactions that a copy waits for, as in bifang.schema_mirror_table.';
 COMMENT ON COLUMN bifang.mirror.follows IS 'The word name, once the mirror is migrated from an earlier release.';
 COMMENT ON COLUMN bifang.mirror.rules IS '1, once the mirror is migrated from an earlier release.';
-COMMENT ON COLUMN bifang.mirror.history IS 'The system identifier of the cluster whose WAL has the mirror''s positions.';
 REVOKE ALL ON bifang.mirror FROM PUBLIC;
 SELECT pg_catalog.pg_extension_config_dump('bifang.mirror', '');
 
@@ -823,7 +822,8 @@ CREATE TABLE bifang.schema_mirror (
 	error text,
 	rules integer,
 	server_name text,
-	source_server_name text
+	source_server_name text,
+	slot_created_at timestamptz
 ) USING heap;
 COMMENT ON TABLE bifang.schema_mirror IS
 	'The schemas whose lake tables mirror another schema, and how far each has applied the WAL.';

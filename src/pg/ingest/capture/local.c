@@ -113,7 +113,7 @@ create_slot(BifangUpstream *u, BifangMirrorSet *set)
 	else if (set->slot != NULL)
 		bifang_slot_drop_at_commit(set->slot);
 	set->slot = bifang_slot_create(&set->applied_lsn);
-	set->history = pstrdup(u->history);
+	set->history = "";
 }
 
 /* The record also gives the slot a recent point to restart from. It is no important one, so an idle
@@ -307,7 +307,6 @@ bifang_local_upstream(void)
 	Local *l = palloc0(sizeof *l);
 
 	l->upstream = (BifangUpstream){.calls = &calls, .version = PG_VERSION_NUM};
-	l->upstream.history = psprintf(UINT64_FORMAT, GetSystemIdentifier());
 	l->owner = GetUserId();
 	return &l->upstream;
 }

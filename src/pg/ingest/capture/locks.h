@@ -19,7 +19,7 @@ typedef enum BifangSetLock
 	/* held to create a new slot, which waits for the transaction of a background table copy */
 	BIFANG_SET_RENEWAL,
 	BIFANG_SET_TURN,   /* held to move single mirrors together; its id is InvalidOid */
-	BIFANG_SET_AWAITED /* held by a query that waits for a single mirror to reach this set */
+	BIFANG_SET_AWAITED /* held by a query that waits for this set's round, or its single mirrors */
 } BifangSetLock;
 
 /*

@@ -51,9 +51,11 @@ static const Size set_offsets[] = {SET(schema),
 								   SET(error),
 								   SET(rules),
 								   SET(server_name),
-								   SET(source_server_name)};
-static const BifangFields set_fields = {"schema_mirror", sizeof(BifangMirrorSet), SET(row),
-										lengthof(set_offsets), set_offsets};
+								   SET(source_server_name),
+								   SET(slot_created_at)};
+static const BifangFields set_fields = {"schema_mirror", sizeof(BifangMirrorSet),
+										SET(row),		 lengthof(set_offsets),
+										set_offsets,	 .n_new = 1};
 
 #define MIRROR(member) offsetof(BifangMirror, member)
 static const Size mirror_offsets[] = {MIRROR(schema),

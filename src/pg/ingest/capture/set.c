@@ -21,66 +21,31 @@ bifang_set_rules(const BifangMirrorSet *set)
  * that is not known yet. */
 typedef struct Source
 {
-	BifangDatabaseId database;
-	BifangDatabaseId former; /* the one that `database` has replaced */
-	uint64 wal_cluster;		 /* is not the database's in a local set of a restored dump */
-	uint64 timeline;		 /* not known of a local set, whose positions are part of its own WAL */
+	uint64 cluster;
+	uint64 database;
+	uint64 wal_cluster; /* differs from `cluster` in a local set of a restored dump */
+	uint64 timeline;	/* not known of a local set, whose positions are part of its own WAL */
 } Source;
 
-/* Stands for the unknown cluster whose positions a restored set has until it gets a slot. */
-#define FORMER_CLUSTER 1
-
-/* A local set's history is a system identifier. Releases before 0.7 left it empty. */
-static uint64
-local_wal_cluster(const BifangMirrorSet *set)
-{
-	if (set->history == NULL)
-		return FORMER_CLUSTER;
-	if (set->history[0] != '\0')
-		return strtou64(set->history, NULL, 10);
-	return set->holder != NULL ? strtou64(set->holder, NULL, 10) : GetSystemIdentifier();
-}
-
-/* remote/remote.c describes the history of a remote set. */
+/* remote/remote.c describes the history. */
 static Source
 source_of(const BifangMirrorSet *set)
 {
-	uint64 numbers[8] = {0};
+	uint64 numbers[6] = {0};
 	char *rest = unconstify(char *, set->history);
 
 	if (bifang_set_is_local(set))
-		return (Source){{GetSystemIdentifier(), MyDatabaseId},
-						.wal_cluster = local_wal_cluster(set)};
+		return (Source){GetSystemIdentifier(), MyDatabaseId,
+						set->holder != NULL ? strtou64(set->holder, NULL, 10) : 0};
 	for (size_t i = 0; rest != NULL && i < lengthof(numbers); i++)
 		numbers[i] = strtou64(rest, &rest, 10);
-	return (Source){
-		{numbers[0], (Oid) numbers[5]}, {numbers[6], (Oid) numbers[7]}, numbers[0], numbers[2]};
+	return (Source){numbers[0], numbers[5], numbers[0], numbers[2]};
 }
 
 static bool
 may_be_equal(uint64 a, uint64 b)
 {
 	return a == b || a == 0 || b == 0;
-}
-
-static bool
-may_be_same_database(BifangDatabaseId a, BifangDatabaseId b)
-{
-	return may_be_equal(a.cluster, b.cluster) && may_be_equal(a.oid, b.oid);
-}
-
-static bool
-has_replaced(const Source *source, const Source *other)
-{
-	return source->former.cluster != 0 && may_be_same_database(source->former, other->database);
-}
-
-BifangDatabaseId
-bifang_set_database_before(const BifangMirrorSet *set, BifangDatabaseId now)
-{
-	const Source stored = source_of(set);
-
-	return may_be_same_database(stored.database, now) ? stored.former : stored.database;
 }
 
 bool
@@ -90,8 +55,7 @@ bifang_sets_share_source(const BifangMirrorSet *a, const BifangMirrorSet *b)
 	const Source of_b = source_of(b);
 
 	return a->asked.source_server == b->asked.source_server ||
-		   may_be_same_database(of_a.database, of_b.database) || has_replaced(&of_a, &of_b) ||
-		   has_replaced(&of_b, &of_a);
+		   (may_be_equal(of_a.cluster, of_b.cluster) && may_be_equal(of_a.database, of_b.database));
 }
 
 bool
@@ -100,8 +64,7 @@ bifang_set_shares_local_source(const BifangMirrorSet *set)
 	return bifang_sets_share_source(set, &(BifangMirrorSet){0});
 }
 
-/* A system identifier begins with the time of the cluster's creation. This cluster comes last,
- * because it may have got the dump of a newer one. */
+/* A system identifier begins with the time of the cluster's creation. */
 bool
 bifang_set_has_earlier_wal(const BifangMirrorSet *set, const BifangMirrorSet *other)
 {
@@ -109,9 +72,15 @@ bifang_set_has_earlier_wal(const BifangMirrorSet *set, const BifangMirrorSet *ot
 	const Source b = source_of(other);
 
 	if (!may_be_equal(a.wal_cluster, b.wal_cluster))
-		return b.wal_cluster == GetSystemIdentifier() ||
-			   (a.wal_cluster != GetSystemIdentifier() && a.wal_cluster < b.wal_cluster);
+		return a.wal_cluster < b.wal_cluster;
 	return !may_be_equal(a.timeline, b.timeline) && a.timeline < b.timeline;
+}
+
+bool
+bifang_set_predates_slot(const BifangMirrorSet *set, const BifangMirrorSet *other)
+{
+	return set->applied_at < other->slot_created_at &&
+		   (!bifang_set_is_local(set) || bifang_sets_share_source(set, other));
 }
 
 BfSourceShape *

@@ -116,7 +116,7 @@ typedef struct BifangMirror
 
 	/* The remaining members are not stored in the catalog. */
 	ItemPointerData row; /* TID of the catalog row; invalid if the mirror is not stored yet */
-	const char *history; /* that of a single mirror's set, from bifang_single_seen() */
+	TimestampTz slot_created_at; /* that of a single mirror's set, from bifang_single_seen() */
 	bool is_changed;
 	bool is_removed;
 	bool has_new_rows; /* its rows have changed since the set last advanced */
@@ -150,13 +150,6 @@ typedef struct BifangSlotReport
 	XLogRecPtr wal_end;
 } BifangSlotReport;
 
-/* Identifies a source database. Zero stands for a part that is not known. */
-typedef struct BifangDatabaseId
-{
-	uint64 cluster; /* the system identifier */
-	Oid oid;
-} BifangDatabaseId;
-
 #define BIFANG_MIRROR_RULES 1
 
 /* Mirrors that share a replication slot and advance together. */
@@ -170,6 +163,7 @@ typedef struct BifangMirrorSet
 	const char *history; /* identifies the source's WAL; NULL: there is no slot yet */
 	/* the slot's first position, which tells it from the mirrors' former slots */
 	XLogRecPtr slot_start;
+	TimestampTz slot_created_at; /* 0: before release 0.7 */
 	XLogRecPtr applied_lsn; /* the mirrors have all transactions that committed before this LSN */
 	TimestampTz applied_at; /* when the source was at applied_lsn */
 	bool caught_up;			/* the last read of changes reached the end of the WAL */
@@ -211,13 +205,9 @@ bifang_set_is_local(const BifangMirrorSet *set)
 
 /*
  * True unless the sets are known to follow different databases. A database is known by its OID and
- * its cluster's system identifier, so a physical copy counts as its original. So does a database
- * that has replaced another as a set's source, as after pg_upgrade.
+ * its cluster's system identifier, so a physical copy counts as its original.
  */
 extern bool bifang_sets_share_source(const BifangMirrorSet *a, const BifangMirrorSet *b);
-/* Returns the database that a remote set has followed before `now`; zeros if there is none. */
-extern BifangDatabaseId
-bifang_set_database_before(const BifangMirrorSet *set, BifangDatabaseId now);
 /* True if the set shares its source with the single mirrors, perhaps through a foreign server. */
 extern bool bifang_set_shares_local_source(const BifangMirrorSet *set);
 /*
@@ -225,6 +215,12 @@ extern bool bifang_set_shares_local_source(const BifangMirrorSet *set);
  * positions cannot be compared then.
  */
 extern bool bifang_set_has_earlier_wal(const BifangMirrorSet *set, const BifangMirrorSet *other);
+/*
+ * True if `set` has not followed its source since `other` got its slot. Whatever their identifiers
+ * say, the source of `other` may then have replaced that of `set`, as after pg_upgrade or a
+ * restore. This server's own database has not been replaced by a remote one.
+ */
+extern bool bifang_set_predates_slot(const BifangMirrorSet *set, const BifangMirrorSet *other);
 
 /* Returns a mirror set's lock key: the OID of its schema, or of a single mirror's table. */
 static inline Oid

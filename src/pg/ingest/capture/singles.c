@@ -6,7 +6,6 @@
  */
 #include "pg/ingest/capture/singles.h"
 
-#include "access/xlog.h"
 #include "catalog/namespace.h"
 #include "catalog/pg_class.h"
 #include "catalog/pg_type.h"
@@ -70,7 +69,7 @@ static const Size offsets[] = {AT(mirror.target),
 							   AT(mirror.stale_views),
 							   AT(mirror.has.is_incomplete),
 							   AT(mirror.changed_lsn),
-							   AT(set.history)};
+							   AT(set.slot_created_at)};
 static const BifangFields fields = {"mirror",		   sizeof(Row), AT(set.row),
 									lengthof(offsets), offsets,		.n_new = 5};
 
@@ -132,8 +131,7 @@ static BifangMirrorSet *
 set_of(Row *r)
 {
 	r->set.mirrors = list_make1(&r->mirror);
-	if (r->set.history == NULL)
-		r->set.history = "";
+	r->set.history = "";
 	r->mirror.copy_bytes = -1;
 	return &r->set;
 }
@@ -166,20 +164,6 @@ bifang_single_of(Oid target)
 	return set_of(r);
 }
 
-/* Releases before 0.7 stored no history. Their position is one of this cluster if the slot is here,
- * which a standby cannot tell. */
-static const char *
-history_of(const BifangMirrorSet *set)
-{
-	XLogRecPtr confirmed;
-
-	if (set->history != NULL && set->history[0] != '\0')
-		return set->history;
-	if (RecoveryInProgress() || bifang_slot_state(set->slot, &confirmed) == BIFANG_SLOT_USABLE)
-		return "";
-	return NULL;
-}
-
 BifangMirror *
 bifang_single_seen(Oid target, Snapshot snap)
 {
@@ -189,7 +173,7 @@ bifang_single_seen(Oid target, Snapshot snap)
 							r))
 		return NULL;
 	read_arrays(r);
-	r->mirror.history = history_of(&r->set);
+	r->mirror.slot_created_at = r->set.slot_created_at;
 	r->mirror.applied_lsn = r->set.applied_lsn;
 	r->mirror.applied_at = r->set.applied_at;
 	return &r->mirror;

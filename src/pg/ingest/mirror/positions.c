@@ -9,6 +9,10 @@
  * A later round of that set which leaves the mirror's rows alone extends the range, also for the
  * earlier snapshot. A statement therefore waits for the follower's next round before it gives up.
  * Single mirrors have no follower, so it asks that of the schema which is ahead to move them.
+ *
+ * Positions and identifiers say nothing across a replacement of the source, which always costs the
+ * slot. So a set is also behind, whatever its source, until it has had a round after the other's
+ * slot was created.
  */
 #include "pg/ingest/mirror/positions.h"
 
@@ -71,28 +75,13 @@ refuse(const BifangMirror *m, const BifangMirror *other)
 
 /* ---- the mirrors of one schema, or single ones ---- */
 
-static BifangMirrorSet
-set_of_single(const BifangMirror *m)
-{
-	return (BifangMirrorSet){.history = m->history, .applied_lsn = m->applied_lsn};
-}
-
-static bool
-is_behind_single(const BifangMirror *m, const BifangMirror *other)
-{
-	const BifangMirrorSet set = set_of_single(m);
-	const BifangMirrorSet other_set = set_of_single(other);
-
-	return m->state != BIFANG_MIRROR_FOLLOWING || bifang_set_has_earlier_wal(&set, &other_set) ||
-		   (other->changed_lsn > m->applied_lsn && !bifang_set_has_earlier_wal(&other_set, &set));
-}
-
 /* True if `other` may have rows that are newer than the last moment which `m` is known to show. */
 static bool
 is_behind_sibling(const BifangMirror *m, const BifangMirror *other)
 {
 	if (is_single(m))
-		return is_behind_single(m, other);
+		return m->state != BIFANG_MIRROR_FOLLOWING || m->applied_at < other->slot_created_at ||
+			   other->changed_lsn > m->applied_lsn;
 	return m->state != BIFANG_MIRROR_FOLLOWING &&
 		   (bifang_mirror_has_ended(m) || !list_member_oid(m->ahead, m->target) ||
 			list_member_oid(m->ahead, other->target));
@@ -107,49 +96,67 @@ set_among(const List *sets, const BifangMirror *m)
 	bifang_foreach (const BifangMirrorSet, set, sets)
 		if (set->schema == m->schema)
 			return *set;
-	return set_of_single(m);
+	return (BifangMirrorSet){.slot_created_at = m->slot_created_at,
+							 .applied_lsn = m->applied_lsn,
+							 .applied_at = m->applied_at};
 }
 
-/* Returns the latest position at which the source had the rows that `m` shows, or 0 if the mirror
- * has other rows by now. The set is read first, so no change can lie before its position unseen. */
-static XLogRecPtr
-unchanged_until(const BifangMirror *m)
+/* Two mirrors with their sets, as a snapshot sees them. */
+typedef struct Pair
+{
+	const BifangMirror *m;
+	const BifangMirror *other;
+	BifangMirrorSet set;
+	BifangMirrorSet other_set;
+	bool shares_source;
+} Pair;
+
+/* Has the set of `m`, in this state, come as far as the other mirror? */
+static bool
+has_reached(const Pair *p, const BifangMirrorSet *set)
+{
+	return !bifang_set_predates_slot(set, &p->other_set) &&
+		   (!p->shares_source || set->applied_lsn >= p->other->changed_lsn);
+}
+
+/* Reads the present state of the set of `m`. False if that says nothing about the rows that `m`
+ * shows. The set is read first, so no change can lie before its position unseen. */
+static bool
+read_progress(const Pair *p, BifangMirrorSet *set)
 {
 	const List *sets = bifang_schema_sets();
-	const BifangMirror *now = bifang_mirror_seen(m->target, NULL);
+	const BifangMirror *now = bifang_mirror_seen(p->m->target, NULL);
 
-	if (now == NULL || now->state != BIFANG_MIRROR_FOLLOWING || now->schema != m->schema ||
-		now->changed_lsn != m->changed_lsn)
-		return InvalidXLogRecPtr;
-	return set_among(sets, now).applied_lsn;
+	if (now == NULL || now->schema != p->m->schema)
+		return false;
+	*set = set_among(sets, now);
+	return set->slot_created_at == p->set.slot_created_at &&
+		   (!p->shares_source ||
+			(now->state == BIFANG_MIRROR_FOLLOWING && now->changed_lsn == p->m->changed_lsn));
 }
 
-/* A standby cannot tell whether the primary has a follower, or ask it to move a single mirror. */
+/* A standby cannot tell whether the primary has a follower, or ask anything of it. */
 static bool
-may_move_soon(const BifangMirror *m, const BifangMirror *other)
+reaches_soon(const Pair *p, int *waited_ms)
 {
-	if (RecoveryInProgress())
-		return !is_single(m);
-	return bifang_set_is_locked(is_single(m) ? other->schema : m->schema, BIFANG_SET_FOLLOWER);
-}
-
-static bool
-stays_unchanged(const BifangMirror *m, const BifangMirror *other, int *waited_ms)
-{
+	const Oid mover = is_single(p->m) ? p->other->schema : p->m->schema;
+	const bool asks = !RecoveryInProgress() && (is_single(p->m) || !p->shares_source);
 	bool has_asked = false;
-	XLogRecPtr until;
+	BifangMirrorSet set;
+	bool counts;
 
-	while ((until = unchanged_until(m)) != InvalidXLogRecPtr && until < other->changed_lsn &&
-		   *waited_ms < PATIENCE_MS && may_move_soon(m, other))
+	while ((counts = read_progress(p, &set)) && !has_reached(p, &set) && *waited_ms < PATIENCE_MS &&
+		   (RecoveryInProgress() ? !is_single(p->m)
+								 : bifang_set_is_locked(mover, BIFANG_SET_FOLLOWER)))
 	{
-		if (is_single(m) && !has_asked)
-			has_asked = bifang_set_lock(other->schema, BIFANG_SET_AWAITED, false);
+		if (asks && !has_asked)
+			has_asked = bifang_set_lock(mover, BIFANG_SET_AWAITED, false);
 		bifang_mirror_pause(LOOK_MS);
 		*waited_ms += LOOK_MS;
 	}
 	if (has_asked)
-		bifang_set_unlock(other->schema, BIFANG_SET_AWAITED);
-	return until >= other->changed_lsn;
+		bifang_set_unlock(mover, BIFANG_SET_AWAITED);
+	return counts && has_reached(p, &set);
 }
 
 /* A check of the pairs of some mirrors. */
@@ -160,22 +167,30 @@ typedef struct Check
 	int waited_ms;
 } Check;
 
+static BifangMirrorSet
+set_seen(Check *c, const BifangMirror *m)
+{
+	if (c->sets == NIL && !is_single(m))
+		c->sets = bifang_schema_sets_seen(c->snap);
+	return set_among(c->sets, m);
+}
+
 static bool
 is_behind_other_set(Check *c, const BifangMirror *m, const BifangMirror *other)
 {
-	BifangMirrorSet set;
-	BifangMirrorSet other_set;
+	Pair p = {m, other};
 
-	if (c->sets == NIL)
-		c->sets = bifang_schema_sets_seen(c->snap);
-	set = set_among(c->sets, m);
-	other_set = set_among(c->sets, other);
-	if (!bifang_sets_share_source(&set, &other_set) || bifang_other_sets_are_acknowledged(m) ||
-		bifang_other_sets_are_acknowledged(other))
+	if (bifang_other_sets_are_acknowledged(m) || bifang_other_sets_are_acknowledged(other))
 		return false;
-	return m->state != BIFANG_MIRROR_FOLLOWING || bifang_set_has_earlier_wal(&set, &other_set) ||
-		   (other->changed_lsn > set.applied_lsn && !bifang_set_has_earlier_wal(&other_set, &set) &&
-			!stays_unchanged(m, other, &c->waited_ms));
+	p.set = set_seen(c, m);
+	p.other_set = set_seen(c, other);
+	p.shares_source = bifang_sets_share_source(&p.set, &p.other_set);
+	if (p.shares_source &&
+		(m->state != BIFANG_MIRROR_FOLLOWING || bifang_set_has_earlier_wal(&p.set, &p.other_set)))
+		return true;
+	if (p.shares_source && bifang_set_has_earlier_wal(&p.other_set, &p.set))
+		return false;
+	return !has_reached(&p, &p.set) && !reaches_soon(&p, &c->waited_ms);
 }
 
 static void
@@ -186,6 +201,17 @@ check_pair(Check *c, const BifangMirror *m, const BifangMirror *other)
 									: is_behind_other_set(c, m, other)) &&
 		!bifang_position_is_acknowledged(m))
 		refuse(m, other);
+}
+
+/* Across a restore each may seem behind the other, and the error must name the restored one. */
+static void
+check_both_ways(Check *c, const BifangMirror *a, const BifangMirror *b)
+{
+	const bool is_b_older = (a->schema != b->schema || is_single(a)) &&
+							set_seen(c, b).slot_created_at < set_seen(c, a).slot_created_at;
+
+	check_pair(c, is_b_older ? b : a, is_b_older ? a : b);
+	check_pair(c, is_b_older ? a : b, is_b_older ? b : a);
 }
 
 /* ---- queries with one snapshot ---- */
@@ -304,10 +330,7 @@ bifang_positions_check(Snapshot snap, List *mirrors)
 	}
 	bifang_foreach (const BifangMirror, m, mirrors)
 		bifang_foreach (const BifangMirror, other, list_copy_tail(all, foreach_current_index(m)))
-		{
-			check_pair(&c, m, other);
-			check_pair(&c, other, m);
-		}
+			check_both_ways(&c, m, other);
 	caller = MemoryContextSwitchTo(TopTransactionContext);
 	bifang_foreach (const BifangMirror, m, mirrors)
 		reads->targets = list_append_unique_oid(reads->targets, m->target);

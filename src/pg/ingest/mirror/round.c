@@ -82,6 +82,7 @@ renew_slot(BifangRun *r, const char *problem)
 					 Max(LockTimeout,
 						 pg_strtoint32(GetConfigOptionResetString("deadlock_timeout")) / 4 * 3)));
 	(void) bifang_set_lock(bifang_set_id(set), BIFANG_SET_RENEWAL, true);
+	set->slot_created_at = GetCurrentTimestamp();
 	r->upstream->calls->create_slot(r->upstream, set);
 	if (r->runner == BIFANG_RUNNER_FOLLOWER)
 		PushActiveSnapshot(GetTransactionSnapshot());
@@ -355,7 +356,7 @@ is_worth_storing(const BifangRun *r, const BifangMirrorSet *stored)
 		worth |= m->is_changed || m->is_removed ||
 				 (m->state == BIFANG_MIRROR_COPYING && !bifang_set_is_local(r->set) &&
 				  r->set->applied_lsn > stored_lsn);
-	return worth ||
+	return worth || bifang_set_is_locked(bifang_set_id(r->set), BIFANG_SET_AWAITED) ||
 		   (r->set->applied_lsn > stored_lsn && bifang_other_set_is_ahead(r->set, stored_lsn));
 }
 

@@ -119,7 +119,7 @@ sub beside_single
 	is(sql("BEGIN; UPDATE shop.a SET n = n - 5; UPDATE h SET n = n + 5; COMMIT; $of_one $sum"), '40001', 'but not if it is ahead');
 	is(sql("$ingest{copy} BEGIN; UPDATE shop.a SET n = n + 5; UPDATE h SET n = n - 5; COMMIT; $ingest{copy} $sum"), '40001', 'or behind');
 	is(sql("$of_one $sum"), 10, 'until its ingest');
-	is(sql(q{BEGIN; UPDATE bifang.schema_mirror SET holder = '1/1 ', history = '' WHERE target_schema = 'copy';} . "$total; ROLLBACK"), '40001', 'the positions in a dump of an earlier release are those of another cluster');
+	is(sql(q{BEGIN; UPDATE bifang.schema_mirror SET holder = '1/1 ' WHERE target_schema = 'copy';} . "$total; ROLLBACK"), '40001', 'the positions in a dump are those of another cluster');
 	sql(q{SELECT FROM bifang.acknowledge('one'); SELECT FROM bifang.reload_mirror('one')});
 	is(sql($sum), '40001', 'a reload takes its consent back');
 	return sql($all);

@@ -51,8 +51,7 @@ typedef struct BifangRemoteSource
 	bool owns_publication;
 	bool wants_full; /* all tables of our own publication get REPLICA IDENTITY FULL */
 	bool is_standby;
-	Oid database;			 /* its OID on the source */
-	BifangDatabaseId former; /* the database that the set has followed before this one */
+	Oid database; /* its OID on the source */
 	BifangWire control;
 	BifangWire stream;
 	BifangWire snapshot;

@@ -7,7 +7,6 @@
  *   the system identifier, the OID of the publication, and the timeline
  *   the position and the time of a BifangLastCommit    since release 0.5
  *   the OID of the database                            since release 0.7
- *   the system identifier and OID of the database that this one has replaced, or zeros; since 0.7
  */
 #include "pg/ingest/capture/remote/internal.h"
 
@@ -252,8 +251,6 @@ static void
 set_history(BifangRemoteSource *s, BifangMirrorSet *set, const char *origin, long timeline,
 			BifangLastCommit last)
 {
-	s->former = bifang_set_database_before(
-		set, (BifangDatabaseId){strtou64(origin, NULL, 10), s->database});
 	snprintf(s->origin, sizeof s->origin, "%s%ld", origin, timeline);
 	bifang_remote_note_commit(s, last);
 	set->history = pstrdup(s->history);

@@ -192,9 +192,8 @@ void
 bifang_remote_note_commit(BifangRemoteSource *s, BifangLastCommit last)
 {
 	s->last = last;
-	snprintf(s->history, sizeof s->history,
-			 "%s " UINT64_FORMAT " " INT64_FORMAT " %u " UINT64_FORMAT " %u", s->origin, last.lsn,
-			 last.time, s->database, s->former.cluster, s->former.oid);
+	snprintf(s->history, sizeof s->history, "%s " UINT64_FORMAT " " INT64_FORMAT " %u", s->origin,
+			 last.lsn, last.time, s->database);
 	s->upstream.history = s->history;
 }
 
