@@ -250,6 +250,7 @@ bifang_create_mirror(PG_FUNCTION_ARGS)
 	set = bifang_single_new(PG_GETARG_OID(0), target);
 	m = linitial(set->mirrors);
 	(void) describe_source(set);
+	set->slot_created_at = GetCurrentTimestamp();
 	set->slot = bifang_slot_create(&set->applied_lsn);
 	json = describe_source(set);
 	if (server != NULL)

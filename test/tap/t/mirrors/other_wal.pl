@@ -57,8 +57,10 @@ sub after_restore
 
 	is(total(@$_), 100, "the mirrors of a dump are joined: @$_") for [qw(one_a all_b.t)], [qw(one_a one_b)], [qw(all_a.t all_b.t)];
 	sql(q{UPDATE bifang.mirror SET slot_created_at = NULL}); # as in a dump of 0.6
-	sql($transfer . q{SELECT bifang.ingest('one_a')});
-	is(total(qw(one_a all_b.t)), 'all_b.t', 'but not a new copy of a single mirror with a restored schema');
+	sql($transfer . q{SELECT bifang.create_mirror('a.t', 'new_a', 'lake')});
+	is(total('new_a', $_), $_, "but not a new mirror with a restored one: $_") for qw(one_b all_b.t);
+	sql(q{SELECT bifang.drop_mirror('new_a'); SELECT bifang.ingest('one_a')});
+	is(total(qw(one_a all_b.t)), 'all_b.t', 'or a new copy of a single mirror with a restored schema');
 	is(total(qw(one_a one_b)), 'one_b', 'or with a restored single mirror');
 	$lake->backup('base');
 	$standby->init_from_backup($lake, 'base', has_streaming => 1);
