@@ -13,7 +13,6 @@
 #include "utils/timestamp.h"
 
 #include "read/value/event_pass.h"
-#include "pg/catalog/work/feed_statements.h"
 #include "pg/dml/apply/event_columns.h"
 #include "pg/dml/apply/key_changes.h"
 #include "pg/dml/keys/keys.h"
@@ -32,7 +31,8 @@ typedef struct Pass
 	BfEventPass seen;
 	BfSnapshotPass snapshots;
 	BifangEventColumns columns;
-	bool has_key; /* the table has */
+	bool has_key;	   /* the table has */
+	bool is_only_feed; /* the table is known to have no other */
 	BifangExpiry expiry;
 	bool reaches_back;			   /* it reads from the time of that truncate */
 	bool collects;				   /* it only serves `key_changes` */
@@ -165,6 +165,12 @@ load_row(const Pass *p, const uint8 *states)
 	return unchanged;
 }
 
+static bool
+has_one_partition(const Pass *p)
+{
+	return bifang_scan_worklist(p->scan)->pins->n_sources == 1;
+}
+
 /* ---- doubts ---- */
 
 static void
@@ -204,30 +210,37 @@ refuse_snapshot(const BifangEvents *e, const Change *c)
 static bool
 has_other_feeds(const BifangEvents *e)
 {
-	const Oid relid = RelationGetRelid(e->table);
-
-	return list_length(bifang_feeds_of(relid, true)) > 1 ||
-		   bifang_feed_statements_into(relid) != NIL;
+	return list_length(bifang_all_feeds_of(RelationGetRelid(e->table), true)) > 1;
 }
 
-static void
-refuse_truncate(const BifangEvents *e, int32 partition, const BfEvent *at)
+/* No seek finds the exact place of a truncate in the other partitions. */
+static const char *
+way_past(const Pass *p, const BfEvent *at)
 {
-	ereport(
-		ERROR,
-		(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
-		 errmsg("\"%s-%d\": the event at offset " INT64_FORMAT
-				" would delete the rows of other feeds",
-				e->feed->topic, partition, (int64) at->entry),
-		 errdetail("\"%s\" has several feeds, and does not know which rows are this one's.",
-				   RelationGetRelationName(e->table)),
-		 at->kind == BF_EVENT_TRUNCATE
-			 ? errhint("Go past the truncate with bifang.seek_feed(), and delete this source's "
-					   "rows from ONLY \"%s\", both in one transaction.",
-					   RelationGetRelationName(e->table))
-			 : errhint("Set option \"snapshots\" of \"%s\" to 'merge', or give the topic a lake "
-					   "table of its own.",
-					   get_rel_name(e->feed->relid))));
+	if (at->kind != BF_EVENT_TRUNCATE)
+		return psprintf(" Or set option \"snapshots\" of \"%s\" to 'merge'.",
+						get_rel_name(p->e->feed->relid));
+	if (!has_one_partition(p))
+		return "";
+	return psprintf(" Or call bifang.seek_feed() with offset " INT64_FORMAT ", and delete this "
+					"source's rows from ONLY \"%s\", both in one transaction.",
+					(int64) at->entry + 1, RelationGetRelationName(p->e->table));
+}
+
+/* Raises unless the event may empty the table. */
+static void
+check_only_feed(Pass *p, int32 partition, const BfEvent *at)
+{
+	p->is_only_feed = p->is_only_feed || !has_other_feeds(p->e);
+	if (!p->is_only_feed)
+		ereport(ERROR,
+				(errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+				 errmsg("\"%s-%d\": the event at offset " INT64_FORMAT
+						" would delete the rows of other feeds",
+						p->e->feed->topic, partition, (int64) at->entry),
+				 errdetail("\"%s\" has several feeds, and does not know which rows are this one's.",
+						   RelationGetRelationName(p->e->table)),
+				 errhint("Give the topic a lake table of its own.%s", way_past(p, at))));
 }
 
 static ErrorData *
@@ -269,17 +282,10 @@ bifang_events_refuse(const ErrorData *doubt)
 
 /* ---- changes ---- */
 
-static bool
-has_one_partition(const Pass *p)
-{
-	return bifang_scan_worklist(p->scan)->pins->n_sources == 1;
-}
-
 static void
 take_truncate(Pass *p, int32 partition, const BfEvent *at, BfEventOrder order, int64 last_offset)
 {
-	if (has_other_feeds(p->e))
-		refuse_truncate(p->e, partition, at);
+	check_only_feed(p, partition, at);
 	bifang_event_columns_truncate(&p->columns, partition, at);
 	if (p->collects)
 		bifang_key_changes_discard(p->key_changes);
@@ -321,6 +327,8 @@ take_snapshot(Pass *p, const Change *c, bool is_new)
 {
 	if (p->e->feed->snapshots == BF_SNAPSHOTS_ERROR && (is_new || follows_stored_rows(p, c)))
 		refuse_snapshot(p->e, c);
+	if (p->e->feed->snapshots == BF_SNAPSHOTS_REPLACE)
+		check_only_feed(p, c->partition, &c->event);
 	if (p->e->feed->snapshots != BF_SNAPSHOTS_REPLACE ||
 		!(c->event.snapshot == BF_SNAPSHOT_FIRST || (is_new && has_one_partition(p))))
 		return;
@@ -573,6 +581,10 @@ read_pass(Pass *p)
 		if (lacks_beginning(p))
 			e->snapshot_doubt = beginning_error(e);
 		e->column_doubt = bifang_event_columns_end(&p->columns);
+		if (e->column_doubt != NULL && has_other_feeds(e))
+			e->column_doubt->hint =
+				psprintf("%s For 'replace', first give the topic a lake table of its own.",
+						 e->column_doubt->hint);
 		e->has_guessed = p->columns.has_guessed;
 		w->at_end(w);
 	}

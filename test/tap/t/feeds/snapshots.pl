@@ -130,8 +130,10 @@ for my $n (1, 3)
 	stops("shards$n", [ $snapshot->(1), $last->(2) ], qr/would delete the rows of other feeds.*HINT: .*'merge'/s, 'a snapshot does not replace the rows of another feed');
 	goes_on("shards$n", "ALTER FOREIGN TABLE shards${n}_topic OPTIONS (SET snapshots 'merge')", '(1)(11)(2)', '... but is merged with them');
 	send_to("shard$n", [ undef, '{"op": "t", "source": {"ts_ms": 9999999}}' ]);
-	stops("shards$n", [], qr/"shard$n-0": the event at offset 1 would delete.*HINT: .*seek_feed/s, 'nor does a truncate delete them');
+	stops("shards$n", [], qr/"shard$n-0": the event at offset 1 would delete.*HINT: .*seek_feed\(\) with offset 2/s, 'nor does a truncate delete them');
 	goes_on("shards$n", "SELECT FROM bifang.seek_feed('shard${n}_topic', 2); DELETE FROM ONLY shards$n WHERE id > 10", '(1)(2)', '... whose hint leads on');
+	sql("ALTER FOREIGN TABLE shards${n}_topic OPTIONS (SET snapshots 'replace')");
+	stops("shards$n", [ $last->(1), $last->(2) ], qr/would delete the rows of other feeds/, 'a snapshot without a first row is no exception');
 
 	fed("unmarked$n", $n, 'id int', 'id', q{, value 'json', envelope 'debezium', snapshots 'replace'});
 	becomes("unmarked$n", [ map { $seen->('r', $_, 'true') } 1, 2 ], '(1)(2)', 'a connector that marks no first row marks no last one either');
