@@ -46,13 +46,13 @@ flaky   busy  echo flaky >>../ran; [ ! -e ../hang ] || sleep 600; [ -e ../mended
 good    busy  echo good $PARTS >>../ran; echo '3 passed, 0 failed, 1 skipped'
 missing peers echo missing >>../ran; exit 77
 other   idle  echo other >>../ran; echo '1 passed, 0 failed'
-silent  long  true
+silent  extra true
 lying   long  echo '1 passed, 1 failed, 0 skipped'
 editing long  echo editing >>../ran; touch edited; echo '1 passed, 0 failed, 0 skipped'
 LIST
 git init -q . && commit
 
-is 'CI goes on after a failure, and leaves out the long suites' "$(ran .ci/run)" '1 flaky good missing other'
+is 'CI goes on after a failure, and leaves out the extra and the long suites' "$(ran .ci/run)" '1 flaky good missing other'
 is 'CI ends with the sum' "$(tail -1 "$work/out")" '4 passed, 1 failed'
 touch ../hang
 is 'a suite that does not end fails' "$(CI_SECONDS=3 ran .ci/run | cut -c1) $(grep -c '^flaky .* 1 failed' "$work/out")" '1 1'

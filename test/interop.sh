@@ -12,6 +12,7 @@
 #   stream: Spark's streaming read gets every row of STREAM_FLUSHES flushes once (30; in full 300)
 #   points: Spark with two executors, and Trino, follow the manual's recipes for read points; points-bench times them
 #   variant: Spark 4 and DuckDB read our variants, we read theirs, and Spark's values keep their types
+#   WITHOUT                           steps to leave out
 #   ENGINES                           a pattern: only the engines whose names match, such as "duckdb|1.9"
 #   TRINO_HOME                        where Trino is installed; else it comes from conda-forge
 #   QUERY_SECONDS                     how long logic and smith run, each (60)
@@ -73,8 +74,7 @@ finish() {
 }
 
 wanted() {
-	case " $steps " in *" $1 "*) return 0 ;; esac
-	return 1
+	[[ " $steps " = *" $1 "* && " ${WITHOUT:-} " != *" $1 "* ]]
 }
 # Of the whole, what needs no server runs beside the rest.
 steps=${*:-variant protobuf connect folders sql kafka random keys pyiceberg turns engines fresh transfers stream spark} beside=

@@ -12,7 +12,7 @@ help: ## This list
 	@echo "  make, make install          Build; install into the server that pg_config tells of"
 	@for target in $(COMMON_TARGETS); do { $(call help_lines,test core); $(SUITE) help; } | grep "^$$target|"; done | $(HELP_COLUMNS)
 	@printf '\nThe suites of CI:\n'; $(SUITE) help ci | $(HELP_COLUMNS)
-	@printf '\nThe suites that make test-all adds:\n'; $(SUITE) help long | $(HELP_COLUMNS)
+	@printf '\nThe suites that make test-all adds:\n'; $(SUITE) help extra long | $(HELP_COLUMNS)
 	@printf '\nOther tests and tools:\n'; $(call help_lines,test core) | grep -v $(COMMON_TARGETS:%=-e '^%|') | $(HELP_COLUMNS)
 	@printf '\nBenchmarks:\n'; $(call help_lines,bench) | $(HELP_COLUMNS)
 

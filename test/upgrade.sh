@@ -12,13 +12,9 @@ log=$OUT/test/upgrade.log
 mkdir -p "$releases" "$(dirname "$log")"
 
 last=$(tail -1 test/upgrade/releases | cut -d' ' -f1)
-case ${1:-} in
-	"") wanted=$(cut -d' ' -f1 test/upgrade/releases) ;;
-	newest) wanted=$last ;;
-	*) wanted=$* ;;
-esac
+wanted=${*:-$(cut -d' ' -f1 test/upgrade/releases)}
 built=() skipped=0
-for version in $wanted; do
+for version in ${wanted/newest/$last}; do
 	test/tools/release.sh "$version" >/dev/null
 	case $? in
 		0) built+=("$version") ;;

@@ -1,4 +1,4 @@
-# Runs the suites of .ci/run, each in a job of its own, on the Debian release that the project is tested on.
+# Runs the suites of .ci/run and those of the lane `extra`, each in a job of its own, on the Debian release that the project is tested on.
 name: CI
 
 on:
@@ -21,7 +21,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - id: list
-        run: echo "suites=$(test/tools/suite.sh list ci | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
+        run: echo "suites=$(test/tools/suite.sh list ci extra | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
 
   suite:
     needs: list

@@ -1,7 +1,7 @@
 #!/bin/bash
 # Runs the suites of test/suites.txt, and keeps their results in build/results.
 #   test/tools/suite.sh run NAME          runs a suite, unless it has passed with these sources and settings; AGAIN=1 runs it anyway
-#   test/tools/suite.sh list [LANE ...]   prints the names of all suites, or of those in some lanes; `ci` is every lane but `long`
+#   test/tools/suite.sh list [LANE ...]   prints the names of all suites, or of those in some lanes; `ci` is the lanes of .ci/run
 #   test/tools/suite.sh help LANE ...     prints NAME|DESCRIPTION for each
 #   test/tools/suite.sh report [LANE ...] sums up the results, and fails unless each suite has passed or was skipped
 cd "$(dirname "$0")/../.." || exit 2
@@ -11,7 +11,7 @@ unset MAKEFLAGS MFLAGS MAKELEVEL MAKEOVERRIDES
 help() {
 	awk -v lanes=" $* " '
 		/^# / { about = substr($0, 3) }
-		/^[a-z]/ && (lanes == "  " || index(lanes, " " $2 " ") || (lanes ~ / ci / && $2 != "long")) { print $1 "|" about }' test/suites.txt
+		/^[a-z]/ && (lanes == "  " || index(lanes, " " $2 " ") || (lanes ~ / ci / && $2 != "long" && $2 != "extra")) { print $1 "|" about }' test/suites.txt
 }
 
 list() {
