@@ -119,7 +119,8 @@ read_as_change(BfField member, BfEnvelope envelope, const uint8_t *data, size_t 
 		if (b != NULL)
 		{
 			memcpy(&change, b->cols[1].data.view[0].ptr, sizeof change);
-			FUZZ_CHECK(b->cols[1].data.view[0].len == sizeof change + 5 + change.key_bytes);
+			FUZZ_CHECK(b->cols[1].data.view[0].len ==
+					   sizeof change + 5 * BF_MEMBER_BYTES + change.key_bytes);
 			FUZZ_CHECK(change.kind != BF_EVENT_DELETE || bf_vector_get(&b->cols[0], 0, &v));
 		}
 	}
