@@ -112,6 +112,8 @@ sub beside_single
 	sql(q{CREATE TABLE h (id int PRIMARY KEY, n int); INSERT INTO h VALUES (1, 0); SELECT bifang.create_mirror('h', 'one', 'lake')});
 	if ($kind eq 'remote')
 	{
+		is(sql($sum), '40001', 'without a follower, another source must answer once after a new slot');
+		sql($ingest{copy});
 		app('UPDATE shop.a SET n = 10');
 		return is(sql("UPDATE h SET n = 1; $of_one $sum"), 11, 'the mirrors of different sources have no common moment to keep');
 	}
