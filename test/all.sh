@@ -142,8 +142,13 @@ sanitized() {
 	step sanitized-build work $make build/unit/run && step unit-sanitized sum build/unit/run
 }
 
+# --quick has assertions, but no sanitizers.
 fuzz() {
-	step fuzz-replay sum $make fuzz-replay
+	if [ "${1:-}" = --quick ]; then
+		step fuzz-build work build_programs fuzz-checked && step fuzz-checked sum build/core/fuzz-checked
+	else
+		step fuzz-replay sum $make fuzz-replay
+	fi
 }
 
 tap() {
@@ -191,10 +196,10 @@ no_reports() {
 	! cat "$RUN"/reports/* 2>/dev/null
 }
 
-# The tests that compare queries with heap twins, with more threads than most machines have cores.
+# The tests that compare queries with heap twins, with more threads than most machines have cores. Arguments replace the numbers.
 threads() {
 	local n
-	for n in 3 16; do
+	for n in ${*:-3 16}; do
 		WORKERS=$n DIFF_SEED=$((n + 1)) DIFF_N=${DIFF_N:-2} run "diff-$n" test/diff/run.sh &
 		WORKERS=$n TAP_DIR=tap-workers step "tap-$n" tap test/tap.sh queries/{workers,groups,joins,orders,types}
 		wait

@@ -138,6 +138,10 @@ $(BUILD)/programs/checked/%.o: %.c
 $(BUILD)/core/unit-checked: $(call program_objects,$(addprefix checked/,$(filter-out $(CORE_SRC),$(UNIT_SRC)))) $(CHECKED_CORE) $(BUILD)/core/sources
 	$(CORE_CC) $(filter %.o %.a,$^) $(TEST_LIBS) -o $@
 
+# The fuzz targets on that core too, which saves a build with sanitizers.
+$(BUILD)/core/fuzz-checked: $(call program_objects,$(addprefix checked/,$(filter-out $(CORE_SRC),$(FUZZ_OBJ:$(BUILD)/unit/%.o=%.c)))) $(CHECKED_CORE)
+	$(CORE_CC) $^ $(TEST_LIBS) -o $@
+
 .PHONY: unit-release large-table parquet-write
 unit-release: $(BUILD)/core/unit ## Unit tests of the core as users get it (FILTER=name)
 	$(BUILD)/core/unit $(FILTER)
