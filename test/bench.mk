@@ -8,6 +8,10 @@ bench-mirror: stage ## Mirrors beside a subscription, and a large copy (PARTS="s
 bench-dashboard: stage ## Refreshes of a dashboard with and without the aggregate cache, beside DuckDB (DAYS=100)
 	@test/bench/dashboard.sh
 
+.PHONY: bench-fresh
+bench-fresh: stage ## Rows that have just arrived, beside DuckDB and ClickHouse (PARTS="log busy inserts keyed")
+	@test/bench/fresh.sh
+
 .PHONY: bench-billion
 bench-billion: stage ## One table with a key at 100 million and at a billion rows (DAYS="10 100", of 10 million rows each)
 	@test/bench/billion.sh
