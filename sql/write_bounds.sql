@@ -1,5 +1,7 @@
 -- What logical files say of their columns: which of them a scan leaves out, and that it is never wrong.
 SET client_min_messages = warning;
+-- The counters are those of the indexes, without cached columns.
+SET bifang.log_cache = off;
 \getenv root PG_ABS_SRCDIR
 \set helpers :root '/test/regress/helpers.sql'
 CREATE SCHEMA wb;

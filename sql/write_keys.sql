@@ -2,6 +2,8 @@
 \getenv root PG_ABS_SRCDIR
 \set helpers :root '/test/regress/helpers.sql'
 SET client_min_messages = warning;
+-- The counters are those of the key index, without the log's cache.
+SET bifang.log_cache = off;
 CREATE SCHEMA keys;
 SET search_path = keys;
 \i :helpers

@@ -62,6 +62,18 @@ bf_scan_unit_cut_file(BfScanList *l, BfError *err)
 	return BF_OK;
 }
 
+/* A cut before `entry` moves to the end of its block, if the range has all of that: only a reader
+ * of a whole block can put it into the column cache. */
+static int64_t
+end_of_block(const BfRange *r, int64_t entry)
+{
+	const int64_t first = (entry - 1) - (entry - 1) % BF_LEDGER_BLOCK_ENTRIES;
+
+	return first >= r->first && r->last - first >= BF_LEDGER_BLOCK_ENTRIES - 1
+			   ? first + BF_LEDGER_BLOCK_ENTRIES
+			   : entry;
+}
+
 /* Ranges from number *at of `all` on, of which *taken entries are gone already, as far as `most`
  * entries reach. */
 static BfStatus
@@ -80,9 +92,12 @@ next_piece(BfScanList *l, const BfRangeSet *all, int64_t most, int32_t *at, int6
 
 		if (there > left)
 		{
-			gone += left;
-			left = 0;
-			break;
+			left = end_of_block(r, r->first + gone + left) - (r->first + gone);
+			if (there > left)
+			{
+				gone += left;
+				break;
+			}
 		}
 		left -= there;
 		gone = 0;

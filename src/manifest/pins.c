@@ -75,6 +75,8 @@ put_ledger(BfBuffer *b, const BfScanLedger *l, int64_t id_before, BfError *err)
 	BF_TRY(bf_buffer_varint(b, l->end, err));
 	BF_TRY(bf_buffer_varint(b, l->tail, err));
 	BF_TRY(bf_buffer_varint(b, l->entry_bytes, err));
+	BF_TRY(bf_buffer_varint(b, l->committed, err));
+	BF_TRY(bf_buffer_varint(b, l->created_at, err));
 	BF_TRY(bf_buffer_varint(b, l->lost.n, err));
 	for (int32_t i = 0; i < l->lost.n; i++)
 	{
@@ -215,6 +217,8 @@ get_ledger(BfArena *a, BfCursor *c, int64_t id_before, BfScanLedger *l, BfError 
 	BF_TRY(get_number(c, 0, BF_ENTRY_MAX, "end of a ledger", &l->end, err));
 	BF_TRY(get_number(c, 0, l->end, "number of entries in the tail", &l->tail, err));
 	BF_TRY(get_number(c, 1, INT64_MAX, "size of an entry", &l->entry_bytes, err));
+	BF_TRY(get_number(c, 0, l->end, "number of committed entries", &l->committed, err));
+	BF_TRY(get_number(c, INT64_MIN, INT64_MAX, "time of a ledger", &l->created_at, err));
 	return get_lost(a, c, &l->lost, err);
 }
 
@@ -314,7 +318,9 @@ bf_scan_ledger_of(const BfLedgerRow *l)
 						.path = l->live_dir,
 						.end = l->end_entry,
 						.tail = l->end_entry - l->files_entry,
-						.entry_bytes = entry_bytes(l)};
+						.entry_bytes = entry_bytes(l),
+						.committed = l->has_own_end ? 0 : l->end_entry,
+						.created_at = l->created_at};
 
 	if (l->state == BF_LEDGER_STATE_OFFLOADED)
 	{

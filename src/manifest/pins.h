@@ -11,7 +11,7 @@
  *
  *   pins     "BFP2", flags, metadata path, snapshot
  *            number of ledgers, of each: id less that of the one before, place, path, end, tail,
- *              bytes, number of lost ranges, of each: first, last
+ *              bytes, committed, created at, number of lost ranges, of each: first, last
  *            number of sources, of each: path, bytes, rows, counted, partition, start, end,
  *              and version if the path is a URI
  *            if a flag says so: number of the kind's own bytes, the bytes
@@ -42,7 +42,10 @@ typedef struct BfScanLedger
 	int64_t end;		 /* entries 0 .. end-1 count */
 	int64_t tail;		 /* so many, the last ones, are not in the directory (log/ledger/live.h) */
 	int64_t entry_bytes; /* estimated, of one; > 0 */
-	BfRangeSet lost;	 /* entries that are known to be gone for good: nothing reads them */
+	/* Entries below this are committed and never change, so caches may keep them. */
+	int64_t committed;
+	int64_t created_at; /* tells it from an earlier ledger with the same id */
+	BfRangeSet lost;	/* entries that are known to be gone for good: nothing reads them */
 } BfScanLedger;
 
 /* What a table without metadata consists of: a file, a directory, a partition somewhere. */

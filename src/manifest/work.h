@@ -55,6 +55,7 @@ typedef struct BfScanUnit
 	BfRangeSet ranges;			/* logs: entries or offsets that are read */
 	int32_t first_group;		/* of a section, which stands for a file that has only these */
 	int32_t n_groups;			/* 0 = no section */
+	bool is_ledger_section;		/* it has committed entries of one section (scan/sections.h) */
 	uint64_t deleted[2]; /* a digest of the section's rows that are deleted by their numbers */
 	int32_t piece;		 /* this one of `pieces` of the file's row groups */
 	int32_t pieces;

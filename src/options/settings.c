@@ -99,6 +99,9 @@ const BfSetting bf_settings[] = {
 	 "It is used for inner sides of nested loops and for correlated subqueries. 0 disables the "
 	 "cache.",
 	 KB(caches.rescan_kb, 262144, 0, INT_MAX)},
+	{"bifang.log_cache", "Keeps the log's rows on local disk, as segments and as columns.",
+	 "Switched off, each query decodes the rows from their durable copy.",
+	 FLAG(caches.log_cache, true)},
 	{"bifang.remote_fetch_size",
 	 "Sets how many bytes of live rows one request fetches from a remote server.",
 	 "0 fetches each record batch separately.", KB(reading.remote_fetch_kb, 1024, 0, 65536)},

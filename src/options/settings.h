@@ -111,7 +111,8 @@ typedef struct BfCacheSettings
 	int metadata_cache_kb; /* bifang.metadata_cache: decoded manifests of a backend */
 	int footer_cache_kb;   /* bifang.footer_cache: footers of Parquet files */
 	int page_cache_kb;	   /* bifang.page_cache: decompressed Parquet pages */
-	int rescan_kb;		   /* bifang.rescan_memory: rows of scans that run again */
+	bool log_cache;
+	int rescan_kb; /* bifang.rescan_memory: rows of scans that run again */
 
 	/* Sizes of the shared-memory caches; each setting is bifang.<member name without _kb>. */
 	int aggregate_cache_kb;

@@ -13,7 +13,7 @@
 #include "manifest/work.h"
 #include "store/store.h"
 
-#define BF_COUNTER_LIST_MAX 13
+#define BF_COUNTER_LIST_MAX 16
 #define BF_COUNTER_LISTS_MAX 14
 
 /*

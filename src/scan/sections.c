@@ -110,20 +110,18 @@ bf_scan_sections(BfArena *a, const BfOpenFile *file, BfScanUnit *whole, const Bf
 }
 
 static void
-digest_deletes(const BfRows *deleted, int64_t first, BfScanUnit *section)
+digest_deletes(const BfRows *deleted, int64_t first, int64_t n, BfScanUnit *section)
 {
 	uint64_t bits[BLOCK_ROWS / 64];
 
 	section->deleted[0] = 0;
 	section->deleted[1] = 1;
-	if (bf_rows_from(deleted, (uint64_t) first) ==
-		bf_rows_from(deleted, (uint64_t) (first + section->rows)))
+	if (bf_rows_from(deleted, (uint64_t) first) == bf_rows_from(deleted, (uint64_t) (first + n)))
 		return;
-	for (int64_t at = 0; at < section->rows; at += BLOCK_ROWS)
+	for (int64_t at = 0; at < n; at += BLOCK_ROWS)
 	{
 		memset(bits, 0xff, sizeof bits);
-		bf_rows_clear(deleted, (uint64_t) (first + at),
-					  (int32_t) BF_MIN(BLOCK_ROWS, section->rows - at), bits);
+		bf_rows_clear(deleted, (uint64_t) (first + at), (int32_t) BF_MIN(BLOCK_ROWS, n - at), bits);
 		for (int i = 0; i < 2; i++)
 			section->deleted[i] = bf_hash(section->deleted[i], bits, sizeof bits);
 	}
@@ -135,5 +133,50 @@ bf_scan_sections_digest(BfScanUnit *sections, int32_t n, const BfRows *deleted)
 	int64_t first = 0;
 
 	for (int32_t i = 0; i < n; first += sections[i++].rows)
-		digest_deletes(deleted, first, &sections[i]);
+		digest_deletes(deleted, first, sections[i].rows, &sections[i]);
+}
+
+/* Sets `part` to the task's entries in the window. */
+static BfStatus
+take_entries(BfArena *a, const BfScanUnit *whole, BfRange window, BfScanUnit *part, BfError *err)
+{
+	*part = *whole;
+	BF_TRY(bf_rangeset_intersect(a, &whole->ranges, &(BfRangeSet){1, &window}, &part->ranges, err));
+	part->rows = bf_rangeset_count(&part->ranges);
+	part->bytes = whole->bytes / whole->rows * part->rows;
+	return BF_OK;
+}
+
+BfStatus
+bf_scan_ledger_sections(BfArena *a, const BfScanUnit *whole, int64_t final, bool is_closed,
+						const BfRows *deleted, BfScanUnit **out, int32_t *n, BfError *err)
+{
+	const int64_t step = BF_LEDGER_SECTION_ENTRIES;
+	const int64_t last = whole->ranges.ranges[whole->ranges.n - 1].last;
+	const int64_t end = BF_MIN(is_closed ? final : final - final % step, last + 1);
+	int64_t first = whole->ranges.ranges[0].first - whole->ranges.ranges[0].first % step;
+
+	*n = 0;
+	if (first >= end)
+		return BF_OK;
+	BF_NEW_RAW(a, *out, (end - first) / step + 2, err);
+	for (; first <= last; first += step)
+	{
+		BfScanUnit *part = &(*out)[*n];
+
+		BF_TRY(take_entries(a, whole, (BfRange){first, first < end ? first + step - 1 : last}, part,
+							err));
+		*n += part->rows > 0;
+		if (first >= end)
+			break;
+		part->is_ledger_section = true;
+		digest_deletes(deleted, first, step, part);
+	}
+	return BF_OK;
+}
+
+bool
+bf_scan_section_has_deletes(const BfScanUnit *section)
+{
+	return section->deleted[0] != 0 || section->deleted[1] != 1;
 }

@@ -1,8 +1,9 @@
 /*
- * scan/sections.h: splits a data file into sections of consecutive row groups.
+ * scan/sections.h: splits a data file into sections of consecutive row groups, and a ledger into
+ * sections of consecutive entries.
  *
  * The aggregate cache keeps a result for each section. That pays at the edge of a time window, and
- * while rows of the file are being deleted.
+ * while rows of the file are being deleted. A ledger's sections stay the same while it grows.
  */
 #ifndef BF_SCAN_SECTIONS_H
 #define BF_SCAN_SECTIONS_H
@@ -39,5 +40,19 @@ bf_scan_sections(BfArena *a, const BfOpenFile *file, BfScanUnit *whole, const Bf
 				 BfScanUnit **out, int32_t *n, BfError *err) BF_MUST_CHECK;
 /* Stores in each of a file's sections (ranges of row groups) a hash of its deleted rows. */
 extern void bf_scan_sections_digest(BfScanUnit *sections, int32_t n, const BfRows *deleted);
+
+/* A ledger's sections begin at multiples of this number. */
+#define BF_LEDGER_SECTION_ENTRIES (4 * BF_LEDGER_BLOCK_ENTRIES)
+
+/*
+ * Splits the task of a ledger into *n tasks. They are its sections below entry `final`, each with a
+ * hash of its deleted entries, and perhaps one task for the rest. With `is_closed`, the last
+ * section ends at `final`. *n is 0 if there is no section.
+ */
+extern BfStatus bf_scan_ledger_sections(BfArena *a, const BfScanUnit *whole, int64_t final,
+										bool is_closed, const BfRows *deleted, BfScanUnit **out,
+										int32_t *n, BfError *err) BF_MUST_CHECK;
+
+extern bool bf_scan_section_has_deletes(const BfScanUnit *section);
 
 #endif

@@ -29,16 +29,17 @@ typedef struct BfStoreScheme BfStoreScheme;
 typedef struct BfStoreFile BfStoreFile;
 typedef struct BfStoreWriter BfStoreWriter;
 
-/* Callbacks that access the disk cache's file (store/remote/cache.h). Any thread may call them.
+/* Callbacks that access the disk cache's file (store/disk_cache.h). Any thread may call them.
  * They return false if the operation failed or was incomplete. */
 typedef struct BfCacheFile
 {
-	bool (*read)(int64_t pos, void *buf, size_t n);
-	bool (*write)(int64_t pos, const void *buf, size_t n);
-	bool (*clear)(int64_t size); /* resets the file to `size` zero bytes */
+	bool (*read)(const struct BfCacheFile *f, int64_t pos, void *buf, size_t n);
+	bool (*write)(const struct BfCacheFile *f, int64_t pos, const void *buf, size_t n);
+	/* Resets the file to `size` zero bytes. */
+	bool (*clear)(const struct BfCacheFile *f, int64_t size);
 	/* Excludes other threads and processes; gives up after a short wait. */
-	bool (*lock)(void);
-	void (*unlock)(void);
+	bool (*lock)(const struct BfCacheFile *f);
+	void (*unlock)(const struct BfCacheFile *f);
 } BfCacheFile;
 
 /* The state that all stores of a process share. Its settings may change between two statements. */

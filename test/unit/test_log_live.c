@@ -433,11 +433,13 @@ TEST(log_tail_merged)
 	Seen seen;
 
 	REQUIRE_OK(keep(&kept, 0));
-	REQUIRE_OK(bf_tail_merged(test_arena(), &tail, N_ENTRIES, &merged, &test_err));
+	REQUIRE_OK(
+		bf_tail_merged(test_arena(), &tail, N_ENTRIES, BF_MERGE_FOR_SIZE, &merged, &test_err));
 	REQUIRE_OK(walk(NULL, merged, &ranges, NULL, &seen));
 	EXPECT(seen.n == N_ENTRIES && saw_all_of(&seen, &ranges) && seen.n_batches == 1);
 	kept.n--;
-	REQUIRE_OK(bf_tail_merged(test_arena(), &tail, N_ENTRIES, &merged, &test_err));
+	REQUIRE_OK(
+		bf_tail_merged(test_arena(), &tail, N_ENTRIES, BF_MERGE_FOR_SIZE, &merged, &test_err));
 	EXPECT_FAIL(walk(NULL, merged, &ranges, NULL, &seen), BF_ERR_CORRUPT, -1);
 }
 

@@ -26,6 +26,7 @@ same(const BfScanPins *a, const BfScanPins *b)
 
 		is = x->id == y->id && x->place == y->place && same_text(x->path, y->path) &&
 			 x->end == y->end && x->tail == y->tail && x->entry_bytes == y->entry_bytes &&
+			 x->committed == y->committed && x->created_at == y->created_at &&
 			 bf_rangeset_equal(&x->lost, &y->lost);
 	}
 	for (int32_t i = 0; is && i < a->n_sources; i++)
@@ -42,9 +43,17 @@ same(const BfScanPins *a, const BfScanPins *b)
 
 static BfRange lost[] = {{5, 5}, {7, 9}, {INT64_MAX - 1, INT64_MAX - 1}};
 static BfScanLedger ledgers[] = {
-	{0, BF_SCAN_IN_DIRECTORY, "/live/0", 0, 0, 64, {0}},
-	{1, BF_SCAN_IN_FILE, "/wh/d/t/offload/1.bfo", 1000, 0, 1, {2, lost}},
-	{INT64_MAX - 1, BF_SCAN_GONE, NULL, INT64_MAX - 1, INT64_MAX - 1, INT64_MAX, {3, lost}},
+	{0, BF_SCAN_IN_DIRECTORY, "/live/0", 0, 0, 64, 0, 0, {0}},
+	{1, BF_SCAN_IN_FILE, "/wh/d/t/offload/1.bfo", 1000, 0, 1, 999, INT64_MIN, {2, lost}},
+	{INT64_MAX - 1,
+	 BF_SCAN_GONE,
+	 NULL,
+	 INT64_MAX - 1,
+	 INT64_MAX - 1,
+	 INT64_MAX,
+	 5,
+	 INT64_MAX,
+	 {3, lost}},
 };
 static BfScanSource sources[] = {
 	{"s3://data/a.parquet", 123, 5, true, 0, 0, 0, "etag"},
@@ -180,6 +189,7 @@ TEST(scan_pins_values_that_cannot_be)
 		{BYTES("\0\0\0\2\2\0\2a\1\0\2\0"), 12, "end of a ledger is -1"},
 		{BYTES("\0\0\0\2\2\0\2a\2\4\2\0"), 13, "number of entries in the tail is 2"},
 		{BYTES("\0\0\0\2\2\0\2a\0\0\0\0"), 14, "size of an entry is 0"},
+		{BYTES("\0\0\0\2\2\0\2a\2\0\2\4\0\0"), 15, "number of committed entries is 2"},
 		{BYTES("\0\0\0\0\2\0\0\0\0\0\0"), 9, "a source has no path"},
 		{BYTES("\0\0\0\0\2\2a\1\0\0\0\0"), 11, "size of a source is -1"},
 		{BYTES("\0\0\0\0\2\2a\0\0\4\0\0\0"), 13, "whether rows are counted is 2"},

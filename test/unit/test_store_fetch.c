@@ -4,7 +4,7 @@
 #include <pthread.h>
 
 #include "io/source.h"
-#include "store/remote/cache.h"
+#include "store/disk_cache.h"
 #include "unit/test_store_peer.h"
 
 #define FILE_URI "s3://lake/file"
@@ -20,21 +20,21 @@ static struct
 } disk;
 
 static bool
-disk_read(int64_t pos, void *buf, size_t n)
+disk_read([[maybe_unused]] const BfCacheFile *f, int64_t pos, void *buf, size_t n)
 {
 	EXPECT(pos >= 0);
 	return pos + (int64_t) n <= DISK_BYTES && memcpy(buf, disk.bytes + pos, n) != NULL;
 }
 
 static bool
-disk_write(int64_t pos, const void *buf, size_t n)
+disk_write([[maybe_unused]] const BfCacheFile *f, int64_t pos, const void *buf, size_t n)
 {
 	EXPECT(pos >= 0 && pos + (int64_t) n <= DISK_BYTES);
 	return pos + (int64_t) n <= disk.room && memcpy(disk.bytes + pos, buf, n) != NULL;
 }
 
 static bool
-disk_clear(int64_t size)
+disk_clear([[maybe_unused]] const BfCacheFile *f, int64_t size)
 {
 	(void) size;
 	memset(disk.bytes, 0, sizeof disk.bytes);
@@ -42,13 +42,13 @@ disk_clear(int64_t size)
 }
 
 static bool
-disk_lock(void)
+disk_lock([[maybe_unused]] const BfCacheFile *f)
 {
 	return true;
 }
 
 static void
-disk_unlock(void)
+disk_unlock([[maybe_unused]] const BfCacheFile *f)
 {
 }
 
@@ -58,7 +58,7 @@ empty_disk(void)
 	static const BfCacheFile file = {disk_read, disk_write, disk_clear, disk_lock, disk_unlock};
 
 	disk.room = DISK_BYTES;
-	(void) disk_clear(0);
+	(void) disk_clear(NULL, 0);
 	return &file;
 }
 

@@ -32,6 +32,7 @@ typedef struct Run
 	int64_t groups_left; /* of the file that is being read; negative: they are not kept */
 	int64_t bytes_max;
 	int64_t too_many_up_to; /* rows of files that are not tried */
+	uint64_t answered;		/* the question of the last file that was KEPT */
 } Run;
 
 static void
@@ -156,6 +157,20 @@ read_rows_before(Run *r, const BfCachedFile *f, BfError *err)
 	return BF_OK;
 }
 
+/* New files may come before the old ones. */
+static uint64_t
+first_answered(const BfGroupCache *m)
+{
+	int64_t kind;
+
+	for (const BfCachedFile *f = m->files; f < m->files + m->n_files; f++)
+		if (f->question != 0 &&
+			bf_stash_get(m->stash, &(BfStashKey){.of = f->key}, 0, &kind, sizeof kind) >= 0 &&
+			kind == KEPT)
+			return f->question;
+	return 0;
+}
+
 static BfStatus
 take_file(Run *r, BfCachedFile *f, BfError *err)
 {
@@ -163,6 +178,10 @@ take_file(Run *r, BfCachedFile *f, BfError *err)
 
 	if (f->key.len > 0)
 		BF_TRY(look_up(r, f, &kind, err));
+	if (kind == KEPT && f->question != 0)
+		r->answered = f->question;
+	else if (kind == UNKNOWN && f->question != 0 && f->question == r->answered)
+		kind = SEEN;
 	r->how->cache->n_noted += kind == UNKNOWN;
 	if (kind == UNKNOWN)
 		put(r, f, SEEN);
@@ -216,6 +235,7 @@ bfi_group_cache_run(BfArena *a, const BfiGroupCacheRun *how, BfError *err)
 		return BF_OK;
 	BF_NEW(a, r, 1, err);
 	r->how = how;
+	r->answered = first_answered(m);
 	BF_TRY(bf_fetcher_init(a, how->of_file->shape.n_lanes, &r->out, err));
 	BF_TRY(bf_buffer_new(a, INT32_MAX, &r->block, err));
 	BF_TRY(bf_buffer_new(a, INT32_MAX, &r->entry, err));

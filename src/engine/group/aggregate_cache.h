@@ -4,9 +4,10 @@
  *
  *   unknown --a query sees it--> seen --another one--> its groups are kept, or are too many
  *
- * So a query that comes once pays only for a note. The grouping takes kept groups as states, runs
- * its input once for each file that it takes by itself, and then once for all other rows. Where
- * their order matters, those between two such files have a run of their own.
+ * So a query that comes once pays only for a note. A new file needs no note if the same question
+ * has just been answered for another file, so arriving rows are read once. The grouping takes kept
+ * groups as states, runs its input once for each file that it takes by itself, and then once for
+ * all other rows. Where their order matters, those between two such files have a run of their own.
  */
 #ifndef BF_ENGINE_GROUP_AGGREGATE_CACHE_H
 #define BF_ENGINE_GROUP_AGGREGATE_CACHE_H
@@ -29,6 +30,8 @@ typedef struct BfCachedFile
 {
 	int64_t rows;
 	BfView key; /* cache key, covering all that the file's groups depend on; empty: do not cache */
+	/* A hash of the key without the file's own identity; 0 if that identity may soon change. */
+	uint64_t question;
 	int32_t input; /* the Append input that the file belongs to; 0 without an Append */
 	int32_t place; /* the file's position among all scan tasks of its input */
 	/* True if rows outside the listed files may lie between the previous file and this file. */

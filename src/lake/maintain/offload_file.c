@@ -43,7 +43,7 @@ bf_offload_copy(BfArena *a, const BfOffloadCopy *c, int64_t *bytes, BfError *err
 		BF_TRY_PTR(a, json, bf_arena_strndup(a, (const char *) schema.ptr, schema.len), err);
 	}
 	if (tail != NULL && !c->keeps_batches)
-		BF_TRY(bf_tail_merged(a, tail, c->n_entries, &tail, err));
+		BF_TRY(bf_tail_merged(a, tail, c->n_entries, BF_MERGE_FOR_SIZE, &tail, err));
 	BF_TRY(rows_of(a, json, c->key_id, &rows, err));
 	return bf_offload_write_shown(a, c->live_dir, tail, c->n_entries, json, rows, c->store, c->path,
 								  bytes, err);

@@ -42,6 +42,9 @@ typedef struct BfLogCounters
 	int64_t batches_read;	 /* whole batches fetched */
 	int64_t batches_skipped; /* passed over by their header */
 	int64_t entries_decoded; /* counted by whoever decodes */
+	int64_t entries_cached;	 /* read as columns from the cache */
+	int64_t entries_pruned;	 /* passed over by the bounds of those columns */
+	int64_t table_batches;	 /* of the batches that were read, those of the ledger's tail */
 	int64_t bad_records;	 /* whose values could not be decoded */
 } BfLogCounters;
 

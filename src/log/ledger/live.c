@@ -24,6 +24,11 @@ struct BfLiveWalk
 	size_t at;			/* in the piece, of the next batch */
 	int64_t next_entry; /* with which that must begin; -1 = it is the piece's first */
 	bool in_it;			/* the last batch was the tail's */
+	/* The tail's segment cache. */
+	BfArena *cache_arena; /* owned; NULL = there is none, or the walk has left it */
+	BfLogDir *cache_dir;  /* NULL = it is not open */
+	BfLogWalk *cached;	  /* likewise */
+	bool has_filled;
 };
 
 /* Entries before `first` and those from there on. */
@@ -63,6 +68,9 @@ bf_live_walk_new(BfArena *a, const char *dir, const BfLogTail *tail, const BfRan
 		w->need = w->ranges.ranges[0].first;
 		BF_TRY(bf_buffer_new(a, PIECE_BYTES_MAX, &w->piece, err));
 		BF_TRY(bf_buffer_reserve(w->piece, PIECE_BYTES_FIRST, err));
+		if (tail->cache != NULL && w->need < tail->cache->committed &&
+			tail->cache->committed > BF_SEGMENT_CACHE_GAP_BYTES / tail->cache->entry_bytes)
+			BF_TRY(bf_arena_child(a, "segment cache", PIECE_BYTES_MAX, &w->cache_arena, err));
 	}
 	*out = w;
 	return BF_OK;
@@ -179,9 +187,75 @@ next_of_tail(BfLiveWalk *w, BfBatchHeader *h, const uint8_t **batch, int64_t *po
 			return missing(w, err);
 		*batch = w->piece->data + *position;
 		w->counters->batches_read++;
+		w->counters->table_batches++;
 		move_on(w, h->last_offset);
 		return BF_OK;
 	}
+	return BF_OK;
+}
+
+static BfStatus
+read_cache(BfLiveWalk *w, BfBatchHeader *h, const uint8_t **batch, int64_t *position, BfError *err)
+{
+	const char *path;
+
+	if (w->cached == NULL)
+	{
+		BfRangeSet done, rest;
+
+		BF_TRY(split_ranges(w->cache_arena, &w->ranges, w->need, &done, &rest, err));
+		BF_TRY(
+			bf_log_dir_open(w->cache_arena, w->tail->cache->dir, w->counters, &w->cache_dir, err));
+		BF_TRY(bf_log_walk_new(w->cache_arena, w->cache_dir, &rest, true, &w->cached, err));
+	}
+	return bf_log_walk_next(w->cached, h, batch, position, &path, err);
+}
+
+/* After the cache has failed to give the entry that is needed. A walk fills it once at most. */
+static BfStatus
+refill_cache(BfLiveWalk *w, bool *is_filled, BfError *err)
+{
+	const BfSegmentCache *c = w->tail->cache;
+	bool is_damaged = false;
+	int64_t start = 0, end = 0;
+	BfError ignored;
+
+	*is_filled = false;
+	if (w->has_filled || w->need >= c->committed)
+		return BF_OK;
+	if (w->cache_dir != NULL)
+		is_damaged =
+			bf_log_dir_bounds(w->cache_dir, &start, &end, &ignored) != BF_OK || end > w->need;
+	BF_TRY(bf_check_cancel(w->host, err));
+	if (!is_damaged && c->committed - end <= BF_SEGMENT_CACHE_GAP_BYTES / c->entry_bytes)
+		return BF_OK;
+	*is_filled = w->has_filled = true;
+	return c->fill(c, is_damaged, err);
+}
+
+/* *batch = NULL: the rest must come from the tail itself. A search in vain is not counted. */
+static BfStatus
+next_of_cache(BfLiveWalk *w, BfBatchHeader *h, const uint8_t **batch, int64_t *position,
+			  BfError *err)
+{
+	for (bool may_serve = true; may_serve;)
+	{
+		const BfLogCounters before = *w->counters;
+		BfError ignored;
+
+		if (read_cache(w, h, batch, position, &ignored) == BF_OK && *batch != NULL)
+		{
+			move_on(w, h->last_offset);
+			return BF_OK;
+		}
+		*batch = NULL;
+		BF_TRY(refill_cache(w, &may_serve, err));
+		*w->counters = before;
+		w->cache_dir = NULL;
+		w->cached = NULL;
+		bf_arena_reset(w->cache_arena);
+	}
+	w->cache_arena = NULL;
 	return BF_OK;
 }
 
@@ -202,7 +276,9 @@ bf_live_walk_next(BfLiveWalk *w, BfBatchHeader *h, const uint8_t **batch, int64_
 		return BF_OK;
 	w->in_it = true;
 	*path = w->tail->name;
-	if (next_of_tail(w, h, batch, position, err) != BF_OK)
+	if (w->cache_arena != NULL)
+		BF_TRY(next_of_cache(w, h, batch, position, err));
+	if (*batch == NULL && next_of_tail(w, h, batch, position, err) != BF_OK)
 		return bf_error_object(err, w->tail->name);
 	return BF_OK;
 }

@@ -7,6 +7,10 @@
  * The tail's batches are whole record batches as segments have them, each under its checksum. They
  * come in pieces by a call; what is not asked for is not read. Where all wanted entries are in the
  * tail the directory is not looked at, and the other way round.
+ *
+ * A ledger that is all tail can have a segment cache: a local directory with a copy of its first
+ * batches. A walk reads that copy as it reads any segments. It turns to the tail for whatever the
+ * copy lacks, so a copy that is short, damaged or gone only costs time.
  */
 #ifndef BF_LOG_LIVE_H
 #define BF_LOG_LIVE_H
@@ -14,6 +18,19 @@
 #include "base/host.h"
 #include "log/ledger/keys.h"
 #include "log/ledger/writer.h"
+
+/* Any thread may call its functions. */
+typedef struct BfSegmentCache
+{
+	const char *dir;
+	int64_t committed;	 /* the number of entries that may be copied */
+	int64_t entry_bytes; /* estimated, of one */
+	/* Copies what the cache lacks of those, if it can. With `anew`, it removes the cache first. */
+	BfStatus (*fill)(const struct BfSegmentCache *c, bool anew, BfError *err);
+} BfSegmentCache;
+
+/* A walk fills a cache that lacks so many bytes. Fewer are read from the tail at less cost. */
+#define BF_SEGMENT_CACHE_GAP_BYTES (INT64_C(16) << 10)
 
 typedef struct BfLogTail
 {
@@ -30,6 +47,7 @@ typedef struct BfLogTail
 	const char *schema_json; /* of a ledger that has no directory, else NULL */
 	/* The key index of its entries, which it keeps with them. NULL = it can't. */
 	BfStatus (*keys)(void *arg, BfKeyStore *out, BfError *err);
+	const BfSegmentCache *cache; /* NULL = it has none */
 } BfLogTail;
 
 typedef struct BfLiveWalk BfLiveWalk;
@@ -63,10 +81,25 @@ extern bool bf_live_walk_in_tail(const BfLiveWalk *w);
 extern BfStatus bf_ledger_settle(BfArena *a, BfLedgerWriter *w, const BfLogTail *tail, int64_t end,
 								 bool merge, BfError *err) BF_MUST_CHECK;
 
+/* What becomes of the small batches of a tail. */
+typedef enum BfMerging
+{
+	BF_MERGE_FOR_SIZE,	/* large batches under zstd */
+	BF_MERGE_FOR_SEARCH /* plain batches, one for each entry of a segment's index */
+} BfMerging;
+
 /* The tail up to `end` with small neighbours in one batch, as `merge` has it; large batches stay as
  * they are. To be read once, from its first entry to the end. */
-extern BfStatus bf_tail_merged(BfArena *a, const BfLogTail *tail, int64_t end,
+extern BfStatus bf_tail_merged(BfArena *a, const BfLogTail *tail, int64_t end, BfMerging merging,
 							   const BfLogTail **out, BfError *err) BF_MUST_CHECK;
+
+/*
+ * Brings the segment cache in `dir` up to `end`, which a committed transaction has acknowledged.
+ * The caller excludes other writers, and gives an arena whose host does not sync. *is_damaged tells
+ * whether a failure was caused by the files that the cache had.
+ */
+extern BfStatus bf_segment_cache_fill(BfArena *a, const char *dir, const BfLogTail *tail,
+									  int64_t end, bool *is_damaged, BfError *err) BF_MUST_CHECK;
 
 #define BF_SEGMENT_FILES 3
 

@@ -62,4 +62,5 @@ bf_ledger_take_ends(BfLedgerRow *l, const BfLedgerRow *latest)
 	l->end_segment = latest->end_segment;
 	l->end_position = latest->end_position;
 	l->tail_bytes = latest->tail_bytes;
+	l->has_own_end = latest->has_own_end;
 }

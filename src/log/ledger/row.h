@@ -13,6 +13,9 @@
 #define BF_LEDGER_STATE_OFFLOADED 'f'
 #define BF_LEDGER_STATE_TRIMMED 't'
 
+/* Caches keep a ledger's entries in blocks, which begin at multiples of this number. */
+#define BF_LEDGER_BLOCK_ENTRIES 16384
+
 typedef struct BfLedgerRow
 {
 	int64_t id;
@@ -33,6 +36,8 @@ typedef struct BfLedgerRow
 	/* Database that may write the ledger: "<system identifier>/<database oid>". */
 	const char *origin;
 	int64_t end_entry; /* number of visible entries */
+	/* The transaction that reads this row has written the end itself, and may take it back. */
+	bool has_own_end;
 	/* Entries below this are in the ledger's files, the others in its tail (catalog rows). */
 	int64_t files_entry;
 	int64_t end_segment;  /* base entry of the segment that holds the files' end */

@@ -19,6 +19,7 @@ typedef struct Merged
 	BfBuffer *scratch;
 	BfLedgerWriter *writer; /* where they go; NULL: to `out` */
 	BfBuffer *out;
+	bool for_search;
 	BfBuffer *packed;
 	int64_t first;
 	BfBuffer *bytes; /* of their values, one after the other */
@@ -44,8 +45,9 @@ flush(Merged *m, BfError *err)
 	if (m->writer != NULL)
 		BF_TRY(bf_ledger_append_timed(m->writer, m->values, m->timestamps, m->n, err));
 	else
-		BF_TRY(bf_batch_build_timed(m->codec, BF_CODEC_ZSTD, 0, m->first, m->values, m->timestamps,
-									m->n, m->packed, m->out, err));
+		BF_TRY(bf_batch_build_timed(m->codec, m->for_search ? BF_CODEC_NONE : BF_CODEC_ZSTD, 0,
+									m->first, m->values, m->timestamps, m->n, m->packed, m->out,
+									err));
 	m->first += m->n;
 	m->n = 0;
 	m->bytes->len = 0;
@@ -113,12 +115,17 @@ step(Merged *m, bool *more, BfError *err)
 	*more = batch != NULL;
 	if (batch == NULL)
 		return flush(m, err);
-	if (m->writer == NULL && (h.total_bytes >= LARGE_BYTES || h.n_records >= MERGED_ROWS / 4))
+	if (m->writer == NULL &&
+		(h.total_bytes >= (m->for_search ? BF_INDEX_INTERVAL_BYTES : LARGE_BYTES) ||
+		 h.n_records >= MERGED_ROWS / 4))
 	{
 		BF_TRY(flush(m, err));
 		m->first = h.last_offset + 1;
 		return bf_buffer_append(m->out, batch, (size_t) h.total_bytes, err);
 	}
+	if (m->for_search &&
+		(m->bytes->len > BF_INDEX_INTERVAL_BYTES || m->n + h.n_records >= MERGED_ROWS))
+		BF_TRY(flush(m, err));
 	return add_batch(m, &h, batch, position, err) == BF_OK ? BF_OK : bf_error_object(err, path);
 }
 
@@ -153,13 +160,15 @@ read_merged(void *arg, int64_t first, int64_t last, BfBuffer *out, BfError *err)
 }
 
 BfStatus
-bf_tail_merged(BfArena *a, const BfLogTail *tail, int64_t end, const BfLogTail **out, BfError *err)
+bf_tail_merged(BfArena *a, const BfLogTail *tail, int64_t end, BfMerging merging,
+			   const BfLogTail **out, BfError *err)
 {
 	BfLogTail *merged;
 	Merged *m;
 
 	BF_NEW(a, m, 1, err);
 	BF_NEW(a, merged, 1, err);
+	m->for_search = merging == BF_MERGE_FOR_SEARCH;
 	*merged = (BfLogTail){.first = tail->first,
 						  .name = tail->name,
 						  .read = read_merged,

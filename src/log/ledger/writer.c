@@ -246,6 +246,36 @@ bf_ledger_append_timed(BfLedgerWriter *w, const BfView *values, const int64_t *t
 	return named(w, append(w, values, timestamps_ms, n, largest, err), err);
 }
 
+BfStatus
+bf_ledger_append_batches(BfLedgerWriter *w, BfView batches, BfError *err)
+{
+	BfLedgerEnd end = w->end;
+
+	BF_TRY(ready(w, err));
+	if (end.position > 0 && end.position + batches.len > w->options.segment_bytes_max)
+	{
+		BF_TRY(roll(w, err));
+		end = (BfLedgerEnd){end.entry, end.entry, 0};
+	}
+	w->settled = false;
+	BF_TRY(w->host->write_at(w->host, w->log, end.position, batches.ptr, batches.len, err));
+	for (uint32_t at = 0; at < batches.len;)
+	{
+		BfBatchHeader h;
+
+		BF_TRY(bf_batch_header(batches.ptr + at, batches.len - at, end.position, &h, err));
+		BF_NEVER(err, h.base_offset != end.entry || h.last_offset - w->base > INT32_MAX);
+		BF_TRY(bfi_writer_reserve_entries(w, err));
+		bfi_writer_index_batch(w, end.position, h.last_offset, h.max_timestamp);
+		at += (uint32_t) h.total_bytes;
+		end.position += h.total_bytes;
+		end.entry = h.last_offset + 1;
+	}
+	w->settled = w->dirty = true;
+	w->end = end;
+	return BF_OK;
+}
+
 void
 bf_ledger_writer_set_codec(BfLedgerWriter *w, BfCodec codec, int level)
 {

@@ -55,6 +55,9 @@ extern BfStatus bf_ledger_append(BfLedgerWriter *w, const BfView *values, int32_
 extern BfStatus
 bf_ledger_append_timed(BfLedgerWriter *w, const BfView *values, const int64_t *timestamps_ms,
 					   int32_t n, BfError *err) BF_MUST_CHECK;
+/* Whole batches as they are, which must continue the ledger. They all go into one segment. */
+extern BfStatus
+bf_ledger_append_batches(BfLedgerWriter *w, BfView batches, BfError *err) BF_MUST_CHECK;
 extern BfLedgerEnd bf_ledger_writer_end(const BfLedgerWriter *w);
 /* Of its buffers, which stay as large as its largest batch. */
 extern size_t bf_ledger_writer_memory(const BfLedgerWriter *w);

@@ -26,6 +26,7 @@
 
 #include "lake/maintain/offload_file.h"
 #include "pg/catalog/rows/rows.h"
+#include "pg/catalog/log/segment_cache.h"
 #include "pg/catalog/log/tail.h"
 #include "pg/maintain/damage.h"
 #include "pg/maintain/internal.h"
@@ -267,7 +268,7 @@ drop_tail(const BifangLedger *l, int64 file_bytes)
 		return;
 	snap = RegisterSnapshot(GetLatestSnapshot());
 	written_at = bifang_catalog_tail_written_at(l->id, l->end_entry - 1, snap);
-	(void) bifang_catalog_delete_tail(l->id, snap);
+	bifang_ledger_delete_tail(l, snap);
 	UnregisterSnapshot(snap);
 	bifang_catalog_insert_append(l, (BfLedgerEnd){l->end_entry, 0, file_bytes}, written_at,
 								 GetCurrentCommandId(true));

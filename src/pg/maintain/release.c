@@ -12,7 +12,7 @@
 
 #include "iceberg/commit/commit.h"
 #include "iceberg/table/boundary.h"
-#include "pg/catalog/log/tail.h"
+#include "pg/catalog/log/segment_cache.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -185,7 +185,7 @@ bifang_ledgers_release(const List *held)
 		else
 			bifang_catalog_delete_ledger(l->id);
 		(void) bifang_catalog_prune_appends(l->id, PG_INT64_MAX, snap);
-		(void) bifang_catalog_delete_tail(l->id, snap);
+		bifang_ledger_delete_tail(l, snap);
 		if (live && bifang_owner_has_directory(l))
 			bifang_catalog_insert_garbage(l->live_dir, true, "ledger released");
 	}

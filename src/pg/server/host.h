@@ -36,6 +36,9 @@ extern void *bifang_copy_bytes(const void *from, Size bytes);
 
 /* An arena that lives as long as `cxt`'s content. Raises out of memory. `name` is a literal. */
 extern BfArena *bifang_arena(MemoryContext cxt, const char *name, size_t bytes_max);
+/* The same with another host, which must live as long. */
+extern BfArena *
+bifang_arena_of_host(const BfHost *h, MemoryContext cxt, const char *name, size_t bytes_max);
 /* Frees such an arena before its context goes; the context's callback then does nothing. */
 extern void bifang_arena_free(BfArena *a);
 /* Returns a palloc'd copy of a text in the arena, and frees the arena. */

@@ -16,8 +16,6 @@
 
 /* ---- for threads.c; all but the first call nothing of the server's ---- */
 
-extern BfArena *
-bifang_arena_of_host(const BfHost *h, MemoryContext cxt, const char *name, size_t bytes_max);
 /* The caller is a thread, and is cancelled by that flag. */
 extern void bifang_host_on_thread(const atomic_bool *cancelled);
 extern BfStatus bifang_host_check_regular(int fd, const char *path, BfError *err);

@@ -21,6 +21,7 @@ typedef enum BifangSharedKind
 	BIFANG_SHARED_LOADS,	/* count of indexed direct loads (scan/source/key_index.c) */
 	BIFANG_SHARED_OUTAGES,	/* brokers that do not answer (scan/source/kafka/outage.c) */
 	BIFANG_SHARED_KEEPER,	/* the processes that keep leases (table/owner/keeping.h) */
+	BIFANG_SHARED_EPOCH,	/* a random number for each start (storage/local_cache.c) */
 	BIFANG_SHARED_KINDS
 } BifangSharedKind;
 

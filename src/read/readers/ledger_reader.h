@@ -15,6 +15,7 @@
 #ifndef BF_READ_READERS_LEDGER_READER_H
 #define BF_READ_READERS_LEDGER_READER_H
 
+#include "read/readers/ledger_columns.h"
 #include "read/readers/ledger_schema.h"
 #include "read/readers/offload_prune.h"
 #include "read/reader.h"
@@ -37,6 +38,10 @@ bf_exec_ledger_reader_where(BfArena *a, BfLedgerPlace place, BfFileRef ref, cons
 							const BfLedgerWhere *where, BfLedgerSchemas *schemas,
 							BfLogCounters *counters, BfReader **out, BfError *err) BF_MUST_CHECK;
 
+/* A reader made above takes blocks of entries from the column cache, and puts those there that it
+ * decodes. Call it before the first batch. */
+extern BfStatus bf_exec_ledger_cache_columns(BfArena *a, BfReader *r, const BfColumnCache *columns,
+											 BfError *err) BF_MUST_CHECK;
 /* A reader made above looks for decompressed batches in the stash (NULL: none), counts those in
  * *found, and puts the others there. */
 extern void bf_exec_ledger_share_batches(BfReader *r, BfStash *stash, int64_t *found);

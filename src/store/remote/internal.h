@@ -13,7 +13,7 @@
 #ifndef BF_STORE_REMOTE_INTERNAL_H
 #define BF_STORE_REMOTE_INTERNAL_H
 
-#include "store/remote/cache.h"
+#include "store/disk_cache.h"
 #include "store/remote/object.h"
 
 typedef struct BfiFetcher BfiFetcher;

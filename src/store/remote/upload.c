@@ -4,7 +4,7 @@
 #include "store/remote/upload.h"
 
 #include "net/http/digest.h"
-#include "store/remote/cache.h"
+#include "store/disk_cache.h"
 #include "store/remote/object.h"
 
 #define PART_BYTES ((size_t) 8 << 20)

@@ -136,7 +136,7 @@ manifest() {
 	local lookup="FROM journeys WHERE id IN (500, 1500, 10000, 299000)"
 	screen 4 "One manifest merges Parquet, offload files and the live log"
 	show "CREATE FOREIGN TABLE journeys (id bigint, note text, tier text OPTIONS (meta 'tier'))
-    SERVER lake OPTIONS (managed 'true', worker 'off', log_storage 'files', key_column 'id');"
+    SERVER lake OPTIONS (managed 'true', worker 'off', key_column 'id');"
 	echo "Inserting 300,000 rows, with a flush, a commit and an offload in between ..."
 	run "CREATE PROCEDURE add_journeys(low int, high int) LANGUAGE sql
 			AS 'INSERT INTO journeys SELECT i, md5(i::text) FROM generate_series(low, high) i';
@@ -145,8 +145,8 @@ manifest() {
 		CALL add_journeys(2001, 3000); SELECT bifang.commit('journeys');
 		DO 'BEGIN FOR n IN 3001 .. 300000 BY 200 LOOP CALL add_journeys(n, n + 199); END LOOP; END';"
 	show "SELECT form, ranges, rows, read_from FROM bifang.resolved_manifest('journeys');"
-	[[ $answer == *'data file'*'offload file'*'live segments'* ]] || fail "the manifest lacks a tier"
-	conclude "A logical file names rows of the log. It resolves to an offload file or to live segments."
+	[[ $answer == *'data file'*'offload file'*'live tail'* ]] || fail "the manifest lacks a tier"
+	conclude "A logical file names rows of the log. It resolves to an offload file or to a live ledger."
 	show "EXPLAIN (ANALYZE) SELECT id, note $lookup;" ' (Parquet Files|Offloaded Ledgers|Live Ledgers|Log Read):'
 	[[ $answer == *'warm=1 cold=1'* ]] || fail "the plan lacks a search"
 	value "SELECT string_agg(tier, ' ' ORDER BY id) $lookup"

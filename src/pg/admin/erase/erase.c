@@ -48,6 +48,7 @@
 #include "pg/server/spi.h"
 #include "pg/server/stashes.h"
 #include "pg/server/storage/cache_file.h"
+#include "pg/server/storage/local_cache.h"
 #include "pg/server/version.h"
 
 PG_FUNCTION_INFO_V1(bifang_erase);
@@ -236,7 +237,8 @@ replace_statistics(BifangErasure *e)
 static bool
 empty_caches(BifangErasure *e)
 {
-	bifang_cache_file_empty(bifang_store_cache_directory, ERROR);
+	bifang_cache_file_empty(bifang_cache_file(bifang_store_cache_directory), ERROR);
+	bifang_local_cache_empty();
 	return bifang_stashes_wipe();
 }
 

@@ -133,6 +133,7 @@ set_files_end(const Ends *e, BifangLedger *l, Snapshot snap, bool reader)
 		l->end_entry = l->files_entry = end.entry;
 		l->end_segment = end.segment;
 		l->end_position = end.position;
+		l->has_own_end = bifang_rows_is_own(tuple);
 	}
 	bifang_rows_end(&rows);
 }
@@ -150,6 +151,7 @@ ledger_set_end(const Ends *e, BifangLedger *l, Snapshot snap, bool reader)
 	{
 		l->end_entry = tail.entry;
 		l->tail_bytes = tail.bytes;
+		l->has_own_end |= tail.is_own;
 	}
 	/* Whoever offloads with a snapshot from before somebody settled the tail still sees it, beside
 	 * the file that has it all. */
@@ -167,13 +169,14 @@ bifang_catalog_ledger_ends(BifangLedger *l, Snapshot snap)
 
 	if (l->in_wal)
 	{
-		BifangTailEnd tail = {0, 0};
+		BifangTailEnd tail = {0};
 
 		ends.tail = bifang_tail_open();
 		(void) bifang_tail_end(ends.tail, l->id, 0, snap, false, &tail);
 		bifang_indexed_close(ends.tail);
 		l->end_entry = tail.entry;
 		l->tail_bytes = tail.bytes;
+		l->has_own_end = tail.is_own;
 		return;
 	}
 	ends = open_ends();

@@ -3,7 +3,8 @@
  *
  * Core asks for batches while it holds nothing of the server's: each call opens the table, takes
  * rows until they make up a piece, and closes it again. An error of the server (a cancel, a damaged
- * page) must not jump over core frames, so it is kept and thrown again by bifang_report.
+ * page) must not jump over core frames, so it is kept and thrown again by bifang_report. A scan's
+ * thread hands its call to the backend.
  */
 #include "pg/catalog/log/tail.h"
 
@@ -13,6 +14,7 @@
 #include "utils/fmgroids.h"
 #include "utils/timestamp.h"
 
+#include "base/owner.h"
 #include "pg/catalog/rows/conflicts.h"
 #include "pg/catalog/rows/mapper.h"
 #include "pg/server/error.h"
@@ -187,17 +189,19 @@ last_row(BifangIndexed t, int64 ledger_id, int64 files_entry, Snapshot snap, boo
 {
 	ScanKeyData keys[2];
 	BifangRows rows;
+	HeapTuple tuple;
 	Row row;
 	bool found;
 
 	keys_behind(keys, ledger_id, files_entry);
 	rows = bifang_rows_begin_on(t.rel, t.index, snap, 2, keys);
 	rows.tell_conflicts = reader;
-	found = read_row(t.rel, bifang_rows_previous(&rows), &row);
+	tuple = bifang_rows_previous(&rows);
+	found = read_row(t.rel, tuple, &row);
 	if (found)
 	{
 		Assert(row.end > files_entry && row.total_bytes > 0);
-		*out = (BifangTailEnd){.entry = row.end, .bytes = row.total_bytes};
+		*out = (BifangTailEnd){row.end, row.total_bytes, bifang_rows_is_own(tuple)};
 	}
 	bifang_rows_end(&rows);
 	return found;
@@ -298,13 +302,28 @@ read_rows(const Tail *t, int64 first, int64 last, BfBuffer *out, BfError *err)
 	return status;
 }
 
+typedef struct Request
+{
+	const Tail *tail;
+	int64 first;
+	int64 last;
+	BfBuffer *out;
+} Request;
+
+static BfStatus
+read_in_backend(void *arg, BfError *err)
+{
+	const Request *r = arg;
+	volatile BfStatus status = BF_OK;
+
+	BIFANG_GUARDED(status, status = read_rows(r->tail, r->first, r->last, r->out, err), err);
+	return status;
+}
+
 static BfStatus
 read_tail(void *arg, int64_t first, int64_t last, BfBuffer *out, BfError *err)
 {
-	volatile BfStatus status = BF_OK;
-
-	BIFANG_GUARDED(status, status = read_rows(arg, first, last, out, err), err);
-	return status;
+	return bf_owner_call(read_in_backend, &(Request){arg, first, last, out}, err);
 }
 
 /* From the beginning, since clocks may go back. Batches are not looked at. */

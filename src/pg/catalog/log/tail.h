@@ -47,6 +47,7 @@ typedef struct BifangTailEnd
 {
 	int64 entry;
 	int64 bytes;
+	bool is_own; /* the current transaction has written it */
 } BifangTailEnd;
 
 /* bifang.tail, open for several ledgers. */

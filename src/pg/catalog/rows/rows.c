@@ -489,6 +489,12 @@ bifang_rows_try_lock(Relation rel, HeapTuple tuple)
 }
 
 bool
+bifang_rows_is_own(HeapTuple tuple)
+{
+	return TransactionIdIsCurrentTransactionId(HeapTupleHeaderGetXmin(tuple->t_data));
+}
+
+bool
 bifang_rows_share(Relation rel, HeapTuple tuple)
 {
 	return lock_row(rel, tuple, LockTupleKeyShare, LockWaitBlock);

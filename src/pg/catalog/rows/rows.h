@@ -104,6 +104,8 @@ extern bool bifang_rows_lock(Relation rel, HeapTuple tuple);
 extern bool bifang_rows_try_lock(Relation rel, HeapTuple tuple);
 /* The same as FOR KEY SHARE. */
 extern bool bifang_rows_share(Relation rel, HeapTuple tuple);
+/* Has the current transaction written this visible tuple? */
+extern bool bifang_rows_is_own(HeapTuple tuple);
 /* Raises 40001: the transaction's snapshot does not show the newest version. */
 extern void bifang_rows_refuse(void) BIFANG_NORETURN;
 

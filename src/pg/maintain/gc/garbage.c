@@ -257,7 +257,7 @@ bifang_remove_garbage(PG_FUNCTION_ARGS)
 	/* Whoever waits for no reader may be erasing rows. The cache cannot tell which file had them.
 	 */
 	if (run.removed_objects && bifang_garbage_grace_s == 0 && MyBackendType != B_BG_WORKER)
-		bifang_cache_file_empty(bifang_store_cache_directory, WARNING);
+		bifang_cache_file_empty(bifang_cache_file(bifang_store_cache_directory), WARNING);
 	if (job != NULL)
 		job->failure = run.failure;
 	CommandCounterIncrement();

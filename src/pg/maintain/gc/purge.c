@@ -12,7 +12,7 @@
 #include "pg/catalog/changes/deleted.h"
 #include "pg/catalog/dropped.h"
 #include "pg/catalog/store/access.h"
-#include "pg/catalog/log/tail.h"
+#include "pg/catalog/log/segment_cache.h"
 #include "pg/catalog/tables/walls.h"
 #include "pg/maintain/gc/gc.h"
 #include "pg/maintain/gc/places.h"
@@ -81,7 +81,7 @@ bifang_purge_table(const BifangLakeTable *row, const BfIceTable *t, TimestampTz 
 		(void) bifang_writer_retire(l->id);
 		bifang_catalog_delete_ledger(l->id);
 		(void) bifang_catalog_prune_appends(l->id, PG_INT64_MAX, snap);
-		(void) bifang_catalog_delete_tail(l->id, snap);
+		bifang_ledger_delete_tail(l, snap);
 		if (l->state != BIFANG_LEDGER_OFFLOADED && bifang_owner_has_directory(l))
 			bifang_catalog_insert_garbage_since(l->live_dir, true, "table dropped", dropped_at);
 	}

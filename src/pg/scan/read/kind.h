@@ -80,9 +80,11 @@ typedef struct BifangFileCalls
 	 * both append the same. False: not of this unit. With no key, it only answers that. */
 	void (*identify_columns)(const BifangScan *s, StringInfo key);
 	bool (*identify_unit)(BifangScan *s, const BfScanUnit *u, StringInfo key);
+	/* Are rows of such a unit being deleted, so that its key may soon be another? */
+	bool (*is_changing)(BifangScan *s, const BfScanUnit *u);
 	/* Such a unit in sections (BfScanUnit *) of rows_min rows or more, if some of them fulfil more
 	 * of `conditions` than it does, or its rows are being deleted; else NIL. The unit learns which
-	 * conditions on members it fulfils. */
+	 * conditions on members it fulfils. A ledger has sections of its own size. */
 	List *(*sections)(BifangScan *s, BfScanUnit *u, uint32 conditions, int64 rows_min);
 	bool (*has_former_labels)(const BifangWorklist *w); /* see iceberg/commit/relabeled.h */
 	/* Before the first plan: treats the `followed` rows of BifangTouched * as deleted, or `all`. */

@@ -50,25 +50,25 @@ where_of(BifangScan *s, BfArena *a, const BfScanUnit *u, BfFilter *f, BfLedgerWh
 						   .keys_only = !by_bounds};
 	bf_scan_unit_hull_ms(l, u, bf_scan_fact_field(l, BF_FACT_TIMESTAMP), &out->time_first_ms,
 						 &out->time_last_ms);
-	/* A live one has no bounds. */
-	return by_key || u->tier == BF_SCAN_OFFLOAD || out->time_first_ms > 0;
+	return true;
 }
 
 void
 bifang_scan_read_ledger(BifangScan *s, BfArena *a, const BfScanUnit *u, BfFilter *f,
-						const BfLogTail *tail, bool exact)
+						const BifangLedgerAccess *access)
 {
 	BfLedgerWhere where;
 	BfReader *ledger;
 
 	Assert(u->ledger_id >= 0 && u->ranges.n > 0);
-	s->open.for_thread &= tail == NULL;
 	BIFANG_CALL(bf_exec_ledger_reader_where, a,
 				u->tier == BF_SCAN_OFFLOAD ? BF_LEDGER_OFFLOAD : BF_LEDGER_LIVE,
-				bifang_unit_file(s->work, u), tail, &u->ranges, bf_filter_projection(f),
-				!exact && where_of(s, a, u, f, &where) ? &where : NULL, bifang_ledger_schemas(),
-				&s->open.count->log, &ledger);
+				bifang_unit_file(s->work, u), access->tail, &u->ranges, bf_filter_projection(f),
+				!access->exact && where_of(s, a, u, f, &where) ? &where : NULL,
+				bifang_ledger_schemas(), &s->open.count->log, &ledger);
 	bf_exec_ledger_share_batches(ledger, bifang_stash(BIFANG_STASH_PAGES),
 								 &s->open.count->batches_shared);
+	if (access->columns.cache.file != NULL)
+		BIFANG_CALL(bf_exec_ledger_cache_columns, a, ledger, &access->columns);
 	bifang_scan_read_through(s, a, f, ledger);
 }

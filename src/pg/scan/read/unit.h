@@ -15,6 +15,7 @@
 
 #include "log/ledger/live.h"
 #include "pg/scan/read/state.h"
+#include "read/readers/ledger_columns.h"
 
 /* Which rows count of a unit whose reader gives whole batches; `deletes` may be NULL. The reader is
  * opened for the filter's projection, and read through it. */
@@ -42,10 +43,17 @@ extern void bifang_scan_read_file(BifangScan *s, BfArena *a, const BfScanUnit *u
 extern bool bifang_scan_by_key(const BifangScan *s);
 /* Is that cheaper than to keep them whole for the runs to come? */
 extern bool bifang_scan_stays_by_key(const BifangScan *s);
-/* The reader of a unit of a ledger, live or offloaded, through the filter. `tail` may be NULL.
- * With `exact`, an index has chosen the entries, and no other index is asked. */
+
+typedef struct BifangLedgerAccess
+{
+	const BfLogTail *tail; /* may be NULL */
+	BfColumnCache columns; /* without a file: the column cache is not used */
+	bool exact;			   /* an index has chosen the entries, and no other index is asked */
+} BifangLedgerAccess;
+
+/* The reader of a unit of a ledger, live or offloaded, through the filter. */
 extern void bifang_scan_read_ledger(BifangScan *s, BfArena *a, const BfScanUnit *u, BfFilter *f,
-									const BfLogTail *tail, bool exact);
+									const BifangLedgerAccess *access);
 /* The number of a column where all tables have the same, which `what` has; raises when it has none
  * of the name. */
 extern int32 bifang_scan_fixed_column(const BfSchema *schema, const char *what, const char *name);

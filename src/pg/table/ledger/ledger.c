@@ -579,6 +579,14 @@ bifang_writer_updated(int64 ledger_id)
 		bifang_writer_index_keys(w);
 }
 
+int64
+bifang_writer_start(int64 ledger_id)
+{
+	const BifangWriter *w = find_by_ledger(ledger_id);
+
+	return w != NULL ? w->start.entry : 0;
+}
+
 bool
 bifang_writer_has_added(int64 ledger_id)
 {
@@ -667,6 +675,7 @@ bifang_writers_sync(void)
 		if (w->in_files && !bifang_place_same(w->recorded, w->start))
 			BIFANG_CALL(bf_ledger_writer_sync, w->log->writer);
 		bifang_writer_index_keys(w);
+		bifang_tail_fill_cache(w);
 	}
 	PopActiveSnapshot();
 }

@@ -86,6 +86,9 @@ extern bool bifang_writer_settle(const BifangTarget *target, const BifangLedger 
 /* Who did nothing but settle the ledger, in this very call, and has changed its row, needs its lock
  * no more. */
 extern void bifang_writer_leave(int64 ledger_id);
+/* Returns the number of entries that the ledger had when this transaction began to write it, all of
+ * them committed; 0 if it has no writer of it. */
+extern int64 bifang_writer_start(int64 ledger_id);
 /* Has the ledger rows of this transaction? */
 extern bool bifang_writer_has_added(int64 ledger_id);
 

@@ -103,6 +103,9 @@ extern void bifang_tail_rewind(BifangWriter *w);
  * and nothing has changed. */
 extern bool bifang_tail_settle(BifangWriter *w, CommandId cid, BfError *err);
 
+/* Now and then copies the rows of earlier transactions to the ledger's segment cache. */
+extern void bifang_tail_fill_cache(const BifangWriter *w);
+
 /* ledger_keys.c */
 
 /* Of a writer that takes no more rows in this transaction, or whose ledger is in WAL. */

@@ -23,7 +23,7 @@
  * end, and one that has both reads from the files.
  *
  * A ledger that is in_wal never settles: transactions of any size stay in its tail until it is
- * offloaded, and nothing of it is outside of PostgreSQL's own tables.
+ * offloaded, and nothing but its segment cache is outside of PostgreSQL's own tables.
  */
 #include "pg/table/ledger/ledger_internal.h"
 
@@ -31,6 +31,7 @@
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
+#include "pg/catalog/log/segment_cache.h"
 #include "pg/catalog/log/tail.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
@@ -39,6 +40,8 @@
 
 /* A tail as long is settled by whoever comes next. */
 #define TAIL_BYTES_MAX ((int64) 64 << 20)
+/* The writer that takes a tail past a multiple of this fills its segment cache. */
+#define CACHE_STEP_BYTES ((int64) 1 << 20)
 #define MAKER_BYTES_MAX ((size_t) 2 << 30)
 #define MAKER_BYTES_KEPT ((size_t) 1 << 20)
 
@@ -190,4 +193,18 @@ bifang_tail_settle(BifangWriter *w, CommandId cid, BfError *err)
 	bifang_catalog_insert_append(&w->ledger, w->end.files, written_at, w->cid);
 	w->recorded = w->end;
 	return true;
+}
+
+/* Its own rows may still be rolled back. The next writer or a reader copies those. */
+void
+bifang_tail_fill_cache(const BifangWriter *w)
+{
+	Snapshot snap;
+
+	if (!w->ledger.in_wal || w->start.entry == 0 ||
+		w->recorded.tail_bytes / CACHE_STEP_BYTES == w->start.tail_bytes / CACHE_STEP_BYTES)
+		return;
+	snap = RegisterSnapshot(GetLatestSnapshot());
+	bifang_segment_cache_fill(w->ledger.id, w->ledger.created_at, w->start.entry, snap);
+	UnregisterSnapshot(snap);
 }

@@ -5,7 +5,7 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
 
-my $node = new_lake('pages', 'bifang.log_compression' => 'none', autovacuum => 'off', fsync => 'off');
+my $node = new_lake('pages', 'bifang.log_cache' => 'off', 'bifang.log_compression' => 'none', autovacuum => 'off', fsync => 'off');
 
 sub sql { return $node->safe_psql('postgres', $_[0]); }
 

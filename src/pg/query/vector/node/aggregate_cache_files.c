@@ -70,11 +70,11 @@ list_units(BifangCachedScan *source)
 		const BifangFileCalls *files = bifang_scan_worklist(s)->kind->files;
 		const uint32 open =
 			of_members | (has_sections(s, u) ? windows & ~bifang_group_cache_settled(u) : 0);
-		List *sections =
-			has_sections(s, u) || (of_members != 0 && u->rows >= BF_GROUP_CACHE_ROWS_MIN &&
-								   files->identify_unit(s, u, NULL))
-				? files->sections(s, u, open, SECTION_ROWS_MIN)
-				: NIL;
+		List *sections = u->ledger_id >= 0 || has_sections(s, u) ||
+								 (of_members != 0 && u->rows >= BF_GROUP_CACHE_ROWS_MIN &&
+								  files->identify_unit(s, u, NULL))
+							 ? files->sections(s, u, open, SECTION_ROWS_MIN)
+							 : NIL;
 
 		CHECK_FOR_INTERRUPTS();
 		source->units =

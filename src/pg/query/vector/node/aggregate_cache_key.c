@@ -7,6 +7,7 @@
 #include "access/xact.h"
 #include "miscadmin.h"
 
+#include "base/map.h"
 #include "engine/operator/digest.h"
 #include "pg/scan/read/kind.h"
 #include "pg/server/attempt.h"
@@ -139,9 +140,10 @@ find_commons(void *keying)
 	MemoryContextSwitchTo(caller);
 }
 
-static BfView
-key_of(const Common *c, BifangScan *scan, const BfScanUnit *u, StringInfo text)
+static void
+set_key(BfCachedFile *f, const Common *c, BifangScan *scan, const BfScanUnit *u, StringInfo text)
 {
+	const BifangFileCalls *files = bifang_scan_worklist(scan)->kind->files;
 	const char *digest;
 
 	appendStringInfoString(text, c->path);
@@ -153,9 +155,10 @@ key_of(const Common *c, BifangScan *scan, const BfScanUnit *u, StringInfo text)
 			appendStringInfoString(text, list_nth(c->conditions, i));
 	}
 	appendStringInfoChar(text, '|');
-	(void) bifang_scan_worklist(scan)->kind->files->identify_unit(scan, u, text);
+	f->question = files->is_changing(scan, u) ? 0 : bf_hash(0, text->data, (size_t) text->len);
+	(void) files->identify_unit(scan, u, text);
 	digest = digest_of(text);
-	return (BfView){(const uint8 *) digest, (uint32) strlen(digest)};
+	f->key = (BfView){(const uint8 *) digest, (uint32) strlen(digest)};
 }
 
 /* An error in a value may be one that the query never meets. */
@@ -179,6 +182,6 @@ bifang_group_cache_make_keys(BifangGroupCache *m)
 		if (c->path == NULL)
 			continue;
 		bifang_group_cache_write_thresholds(text, m, k.thresholds, list_nth(m->files, i));
-		m->core.files[i].key = key_of(c, source->choice.scan, list_nth(m->files, i), text);
+		set_key(&m->core.files[i], c, source->choice.scan, list_nth(m->files, i), text);
 	}
 }

@@ -1,5 +1,6 @@
 /*
- * pg/scan/source/lake/cache_key.c: the aggregate cache's keys for data files and their sections.
+ * pg/scan/source/lake/cache_key.c: the aggregate cache's keys for data files, their sections, and
+ * the sections of ledgers.
  *
  * Two keys are equal only if two scans get the same rows.
  */
@@ -7,8 +8,11 @@
 
 #include "read/format/formats.h"
 
-#include "pg/scan/read/state.h"
+#include "lake/write/file_names.h"
+#include "manifest/pred.h"
+#include "pg/catalog/log/segment_cache.h"
 #include "pg/scan/read/stored_rows.h"
+#include "pg/scan/read/unit.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "scan/cache_key.h"
@@ -26,6 +30,85 @@ bifang_lake_identify_columns(const BifangScan *s, StringInfo key)
 	bifang_arena_free(a);
 }
 
+static void
+identify_ledger_section(const BifangScan *s, const BfScanUnit *u, StringInfo key)
+{
+	const BfScanLedger *l = bf_scan_pins_ledger(s->work->pins, u->ledger_id);
+	const BifangCacheKey identity = bifang_ledger_identity(l->id, l->created_at);
+	BfArena *a = bifang_arena(CurrentMemoryContext, "cache key", BIFANG_ARENA_MAX_SCAN);
+	BfBuffer *bytes = BIFANG_RESULT(BfBuffer *, bf_buffer_new, a, MaxAllocSize / 2);
+
+	BIFANG_CALL(bf_scan_key_of_ledger_section, u, bytes);
+	appendBinaryStringInfo(key, (const char *) &identity, sizeof identity);
+	appendBinaryStringInfo(key, (const char *) bytes->data, (int) bytes->len);
+	bifang_arena_free(a);
+}
+
+/* Notes the conditions on ranges that all rows of a section fulfil, as far as the column cache has
+ * their bounds. That is how a moving time window finds the section again. */
+static void
+find_windows(const BifangScan *s, BfArena *a, const BfScanLedger *l, BfScanUnit *sections, int32 n)
+{
+	const BfSchema *schema = s->work->schema;
+	const BfColumnCache columns = bifang_ledger_columns(l);
+
+	for (int bit = 0; columns.cache.file != NULL && bit < BF_ICE_MISSES_MAX; bit++)
+	{
+		const BfPred *misses;
+
+		if (s->work->misses[bit] == NULL || !bf_pred_has_range(s->work->misses[bit]) ||
+			(s->pred.prune & BF_PRUNE_ROW_GROUP) == 0)
+			continue;
+		BIFANG_CALL(bf_scan_pred_below, a, s->work->misses[bit], schema->n_fields, &misses);
+		for (BfScanUnit *u = sections; misses != NULL && u < sections + n && u->is_ledger_section;
+			 u++)
+		{
+			const BfRange span = {u->ranges.ranges[0].first,
+								  u->ranges.ranges[u->ranges.n - 1].last};
+
+			if (!BIFANG_RESULT(bool, bf_column_cache_may_match, a, &columns, span, schema, misses))
+				u->matches |= (uint32) 1 << bit;
+		}
+	}
+}
+
+/* The sections are in the current memory context. Look-ups read less than one of them, a load is
+ * data files by another name, and another server's ledgers have no identity here. */
+static List *
+ledger_sections(BifangScan *s, const BfScanUnit *u)
+{
+	const BifangLakeWork *lake = bifang_lake_work(s->work);
+	const BfScanLedger *l = bf_scan_pins_ledger(s->work->pins, u->ledger_id);
+	List *sections = NIL;
+	BfScanUnit *all;
+	BfRows deleted;
+	BfArena *a;
+	int32 n;
+
+	if (l->committed < BF_LEDGER_SECTION_ENTRIES || u->part != NULL || lake->by_key ||
+		bifang_scan_by_key(s) || bf_is_load_file(u->path) || lake->served != NULL)
+		return NIL;
+	a = bifang_arena(CurrentMemoryContext, "sections", BIFANG_ARENA_MAX_SCAN);
+	deleted = bifang_rows_of_deletes(a, bifang_taken_of_ledger(lake->taken, l->id));
+	BIFANG_CALL(bf_scan_ledger_sections, a, u, l->committed,
+				l->place == BF_SCAN_IN_FILE && l->committed == l->end, &deleted, &all, &n);
+	if (n > 0)
+		find_windows(s, a, l, all, n);
+	for (int32 i = 0; i < n; i++)
+		sections = lappend(sections, &all[i]);
+	return sections;
+}
+
+bool
+bifang_lake_is_changing(BifangScan *s, const BfScanUnit *u)
+{
+	const BifangLakeWork *lake = bifang_lake_work(s->work);
+
+	if (u->is_ledger_section)
+		return bf_scan_section_has_deletes(u);
+	return bifang_taken_touches(lake->taken, bifang_source_of_file(lake->point.table, u->path));
+}
+
 bool
 bifang_lake_identify_unit(BifangScan *s, const BfScanUnit *u, StringInfo key)
 {
@@ -35,8 +118,10 @@ bifang_lake_identify_unit(BifangScan *s, const BfScanUnit *u, StringInfo key)
 	BfArena *a;
 	BfRows gone;
 
+	if (u->is_ledger_section && key != NULL)
+		identify_ledger_section(s, u, key);
 	if (u->file == NULL || u->tier != BF_SCAN_PARQUET || u->part != NULL || u->ranges.n > 0)
-		return false;
+		return u->is_ledger_section;
 	if (key == NULL)
 		return true;
 	bifang_check_file_access(s->relid, lake->point.table, u->file);
@@ -54,19 +139,13 @@ bifang_lake_identify_unit(BifangScan *s, const BfScanUnit *u, StringInfo key)
 	return true;
 }
 
-List *
-bifang_lake_sections(BifangScan *s, BfScanUnit *u, uint32 conditions, int64 rows_min)
+static List *
+file_sections(BifangScan *s, BfScanUnit *u, uint32 conditions, int64 rows_min)
 {
 	const BifangLakeWork *lake = bifang_lake_work(s->work);
 	const BfSectionRule rule = {
-		s->cols.schema,
-		s->work->schema->n_fields,
-		s->pred.prune,
-		conditions,
-		s->work->misses,
-		s->work->member_misses,
-		rows_min,
-		bifang_taken_touches(lake->taken, bifang_source_of_file(lake->point.table, u->path))};
+		s->cols.schema,	 s->work->schema->n_fields, s->pred.prune, conditions,
+		s->work->misses, s->work->member_misses,	rows_min,	   bifang_lake_is_changing(s, u)};
 	List *sections = NIL;
 	BfOpenFile *file;
 	BfScanUnit *all;
@@ -89,4 +168,10 @@ bifang_lake_sections(BifangScan *s, BfScanUnit *u, uint32 conditions, int64 rows
 		sections = lappend(sections, bifang_copy_bytes(&all[i], sizeof *all));
 	bifang_arena_free(a);
 	return sections;
+}
+
+List *
+bifang_lake_sections(BifangScan *s, BfScanUnit *u, uint32 conditions, int64 rows_min)
+{
+	return u->ledger_id >= 0 ? ledger_sections(s, u) : file_sections(s, u, conditions, rows_min);
 }

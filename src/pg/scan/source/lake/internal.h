@@ -163,5 +163,6 @@ extern void bifang_lake_report_time_travel(const BifangPoint *p, const BifangOpt
 extern List *bifang_lake_sections(BifangScan *s, BfScanUnit *u, uint32 conditions, int64 rows_min);
 extern void bifang_lake_identify_columns(const BifangScan *s, StringInfo key);
 extern bool bifang_lake_identify_unit(BifangScan *s, const BfScanUnit *u, StringInfo key);
+extern bool bifang_lake_is_changing(BifangScan *s, const BfScanUnit *u);
 
 #endif

@@ -381,6 +381,7 @@ static const BifangFileCalls file_calls = {
 	.hide = hide_rows,
 	.identify_columns = bifang_lake_identify_columns,
 	.identify_unit = bifang_lake_identify_unit,
+	.is_changing = bifang_lake_is_changing,
 	.sections = bifang_lake_sections,
 	.rows_left = bifang_lake_rows_left,
 	.has_former_labels = has_former_labels,

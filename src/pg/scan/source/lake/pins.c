@@ -14,12 +14,15 @@
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
+#include "pg/table/ledger/ledger.h"
 
 static BfScanLedger
 pinned_ledger(const BifangLedger *l)
 {
 	BfScanLedger pin = bf_scan_ledger_of(l);
 
+	if (l->has_own_end)
+		pin.committed = Min(bifang_writer_start(l->id), pin.end);
 	if (l->lost != NULL)
 		pin.lost = bifang_ledger_lost(
 			bifang_arena(CurrentMemoryContext, "lost", BIFANG_ARENA_MAX_METADATA), l);

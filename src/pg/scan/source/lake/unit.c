@@ -8,6 +8,7 @@
 #include "read/readers/lineage.h"
 #include "iceberg/commit/commit.h"
 #include "pg/catalog/log/ledgers.h"
+#include "pg/catalog/log/segment_cache.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/scan/read/unit.h"
 #include "pg/server/error.h"
@@ -135,21 +136,25 @@ open_file(BifangScan *s, BfArena *a, const BfScanUnit *u)
 		(BfFileRead){.projection = projection, .constants = constants, .filter = &filter});
 }
 
-/* What the ledger's directory does not have of the unit; NULL = nothing. In the unit's memory. */
-static const BfLogTail *
-tail_of_unit(const BifangScan *s, BfArena *a, const BfScanUnit *u)
+/* Where the unit's entries are, beside the ledger's directory or file. In the unit's memory. */
+static BifangLedgerAccess
+access_to(BifangScan *s, BfArena *a, const BfScanUnit *u)
 {
 	const BfScanLedger *l = bf_scan_pins_ledger(s->work->pins, u->ledger_id);
 	BifangServed *served = bifang_lake_work(s->work)->served;
+	BifangLedgerAccess access = {.exact = is_looked_up(s, u)};
 
 	Assert(l != NULL && l->tail <= l->end && s->work->snap != NULL);
-	if (u->tier != BF_SCAN_LIVE)
-		return NULL;
 	if (served != NULL)
-		return bifang_served_tail(served, a, u);
-	return l->tail > 0 && u->ranges.ranges[u->ranges.n - 1].last >= l->end - l->tail
-			   ? bifang_tail_of(l->id, l->end - l->tail, s->work->snap)
-			   : NULL;
+	{
+		access.tail = u->tier == BF_SCAN_LIVE ? bifang_served_tail(served, a, u) : NULL;
+		s->open.for_thread &= access.tail == NULL;
+		return access;
+	}
+	if (l->tail > 0 && u->ranges.ranges[u->ranges.n - 1].last >= l->end - l->tail)
+		access.tail = bifang_cached_tail(l, s->work->snap);
+	access.columns = bifang_ledger_columns(l);
+	return access;
 }
 
 /* Most entries of a table that serves as a queue are deleted, and are not read. */
@@ -160,12 +165,14 @@ open_ledger(BifangScan *s, BfArena *a, const BfScanUnit *u)
 	BfFilter *f =
 		bifang_scan_filter(s, a, unit_projection(s, a, u), s->work->schema->n_fields, deletes);
 	BfScanUnit *left = memcpy(palloc(sizeof *left), u, sizeof *left);
+	BifangLedgerAccess access;
 
 	if (bifang_scan_read_again(s, a, f))
 		return;
 	if (deletes != NULL && u->part == NULL && (s->pred.prune & BF_PRUNE_ROW_GROUP) != 0)
 		BIFANG_CALL(bf_deletes_narrow, a, deletes, &u->ranges, &left->ranges);
-	bifang_scan_read_ledger(s, a, left, f, tail_of_unit(s, a, u), is_looked_up(s, u));
+	access = access_to(s, a, u);
+	bifang_scan_read_ledger(s, a, left, f, &access);
 }
 
 /* Its files are opened one after the other, which only the backend may do. */

@@ -108,7 +108,7 @@ open_unit(BifangScan *s, BfArena *a, BfScanUnit *u)
 	Assert(u->tier == BF_SCAN_OFFLOAD);
 	bifang_scan_keep(s, u, NULL, 0);
 	if (!bifang_scan_read_again(s, a, f))
-		bifang_scan_read_ledger(s, a, u, f, NULL, false);
+		bifang_scan_read_ledger(s, a, u, f, &(BifangLedgerAccess){0});
 	s->open.schema = s->cols.schema;
 }
 

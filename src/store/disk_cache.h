@@ -1,5 +1,7 @@
 /*
- * store/remote/cache.h: ranges of objects on local disk, shared by all processes.
+ * store/disk_cache.h: ranges of objects on local disk, shared by all processes.
+ *
+ * One such cache has bytes of remote files, and another the columns of ledgers.
  *
  * The cache is one file that never outgrows its limit. New records overwrite the oldest ones.
  *
@@ -18,16 +20,16 @@
  *
  * Nothing is synced, and readers take no lock. Each block is verified when it is read, with a
  * checksum that depends on the object's key and size and on the block's position. So bytes that are
- * damaged, half written, overwritten or another object's are a miss. No function here fails.
+ * damaged, half written, overwritten or another object's are a miss. Only memory can fail here.
  */
-#ifndef BF_STORE_REMOTE_CACHE_H
-#define BF_STORE_REMOTE_CACHE_H
+#ifndef BF_STORE_DISK_CACHE_H
+#define BF_STORE_DISK_CACHE_H
 
 #include "store/store.h"
 
 /*
- * Identifies one object in the disk cache. The key is taken from a SHA-256 of the credentials'
- * fingerprint, the URI and the version.
+ * Identifies one object in the disk cache. A remote file's key is taken from a SHA-256 of the
+ * credentials' fingerprint, the URI and the version.
  */
 typedef struct BfCached
 {
@@ -48,6 +50,10 @@ extern bool bf_cache_has(const BfCached *c, BfStoreRange range);
 extern size_t bf_cache_read(const BfCached *c, int64_t pos, uint8_t *buf, size_t len);
 /* Returns the size of an object whose first byte is cached, or BF_STORE_SIZE_UNKNOWN. */
 extern int64_t bf_cache_size(const BfCached *c);
+/* Replaces the content of `out` with an object of any size, or with its first `most` bytes. It is
+ * empty after a miss. */
+extern BfStatus
+bf_cache_get(const BfCached *c, size_t most, BfBuffer *out, BfError *err) BF_MUST_CHECK;
 extern void bf_cache_put(const BfCached *c, int64_t pos, BfView bytes);
 
 #endif

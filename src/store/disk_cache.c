@@ -1,7 +1,7 @@
 /*
- * store/remote/cache.c: see cache.h.
+ * store/disk_cache.c: see disk_cache.h.
  */
-#include "store/remote/cache.h"
+#include "store/disk_cache.h"
 
 #include "base/map.h"
 #include "net/http/digest.h"
@@ -114,7 +114,7 @@ read_head(const BfCached *c, int64_t *head)
 {
 	Header h;
 
-	if (!c->file->read(0, &h, sizeof h) || h.bytes_max != c->bytes_max || h.head < 0 ||
+	if (!c->file->read(c->file, 0, &h, sizeof h) || h.bytes_max != c->bytes_max || h.head < 0 ||
 		h.head > INT64_MAX / 2 ||
 		h.checksum != bf_hash(HEADER_SEED, &h, offsetof(Header, checksum)))
 		return false;
@@ -144,7 +144,7 @@ find(const BfCached *c, int64_t pos, Slot *out)
 	/* A read that meets a write of the header can see half of it. */
 	for (int i = 0; i < 2 && is_on(c) && !has_head; i++)
 		has_head = read_head(c, &head);
-	if (!has_head || !c->file->read(bucket_at(c, tag), slots, sizeof slots))
+	if (!has_head || !c->file->read(c->file, bucket_at(c, tag), slots, sizeof slots))
 		return false;
 	for (const Slot *s = slots; s < slots + SLOTS; s++)
 		if (s->tag == tag && (s->size == c->size || c->size == BF_STORE_SIZE_UNKNOWN) &&
@@ -178,7 +178,7 @@ typedef struct Record
 static bool
 read_blocks(const Record *r, size_t offset, uint8_t *buf, size_t len)
 {
-	if (!r->object->file->read(r->data_at + (int64_t) offset, buf, len))
+	if (!r->object->file->read(r->object->file, r->data_at + (int64_t) offset, buf, len))
 		return false;
 	for (size_t at = 0; at < len; at += BLOCK_BYTES)
 		if (r->sums[(offset + at) / BLOCK_BYTES] !=
@@ -202,7 +202,7 @@ read_record(const BfCached *c, const Slot *s, int64_t pos, uint8_t *buf, size_t 
 	r.object = c;
 	r.pos = pos - (int64_t) first;
 	r.data_at = record_at + sums_bytes(s->len);
-	if (!c->file->read(record_at, r.sums, (size_t) sums_bytes(s->len)))
+	if (!c->file->read(c->file, record_at, r.sums, (size_t) sums_bytes(s->len)))
 		return 0;
 	for (size_t at = first, n; at < end; at += n)
 	{
@@ -245,6 +245,27 @@ bf_cache_size(const BfCached *c)
 	return s.size > 0 && read_record(&sized, &s, 0, &byte, 1) == 1 ? s.size : BF_STORE_SIZE_UNKNOWN;
 }
 
+BfStatus
+bf_cache_get(const BfCached *c, size_t most, BfBuffer *out, BfError *err)
+{
+	BfCached sized = *c;
+	size_t wanted, n;
+	Slot s;
+
+	out->len = 0;
+	sized.size = BF_STORE_SIZE_UNKNOWN;
+	if (!find(&sized, 0, &s) || s.size <= 0)
+		return BF_OK;
+	sized.size = s.size;
+	wanted = (uint64_t) s.size < most ? (size_t) s.size : most;
+	BF_TRY(bf_buffer_reserve(out, wanted, err));
+	n = read_record(&sized, &s, 0, out->data, wanted);
+	if (n > 0)
+		n += bf_cache_read(&sized, (int64_t) n, out->data + n, wanted - n);
+	out->len = n == wanted ? n : 0;
+	return BF_OK;
+}
+
 /* Under the lock. A damaged header, or one for another limit, empties the cache. */
 static bool
 allocate(const BfCached *c, int64_t bytes, int64_t *place)
@@ -252,13 +273,13 @@ allocate(const BfCached *c, int64_t bytes, int64_t *place)
 	Header h = {.bytes_max = c->bytes_max};
 	int64_t left;
 
-	if (!read_head(c, &h.head) && !c->file->clear(ring_start(c)))
+	if (!read_head(c, &h.head) && !c->file->clear(c->file, ring_start(c)))
 		return false;
 	left = ring_bytes(c) - h.head % ring_bytes(c);
 	*place = h.head + (bytes > left ? left : 0);
 	h.head = *place + bytes;
 	h.checksum = bf_hash(HEADER_SEED, &h, offsetof(Header, checksum));
-	return c->file->write(0, &h, sizeof h);
+	return c->file->write(c->file, 0, &h, sizeof h);
 }
 
 /* Under the lock. It takes a dead slot, or else the oldest. */
@@ -272,12 +293,13 @@ enter(const BfCached *c, const Slot *entry)
 
 	if (!read_head(c, &head))
 		return;
-	if (!c->file->read(bucket, slots, sizeof slots))
+	if (!c->file->read(c->file, bucket, slots, sizeof slots))
 		memset(slots, 0, sizeof slots);
 	for (size_t i = 1; i < SLOTS && is_alive(c, &slots[chosen], head); i++)
 		if (!is_alive(c, &slots[i], head) || slots[i].place < slots[chosen].place)
 			chosen = i;
-	(void) c->file->write(bucket + (int64_t) (chosen * sizeof *entry), entry, sizeof *entry);
+	(void) c->file->write(c->file, bucket + (int64_t) (chosen * sizeof *entry), entry,
+						  sizeof *entry);
 }
 
 static bool
@@ -289,19 +311,19 @@ put_record(const BfCached *c, int64_t pos, const uint8_t *bytes, uint32_t len)
 	bool has_place;
 	int64_t at;
 
-	if (n_sums + len > ring_bytes(c) || !c->file->lock())
+	if (n_sums + len > ring_bytes(c) || !c->file->lock(c->file))
 		return false;
 	has_place = allocate(c, n_sums + len, &slot.place);
-	c->file->unlock();
+	c->file->unlock(c->file);
 	for (uint32_t i = 0; i < len; i += BLOCK_BYTES)
 		sums[i / BLOCK_BYTES] =
 			block_checksum(c, pos + i, bytes + i, len - i < BLOCK_BYTES ? len - i : BLOCK_BYTES);
 	at = ring_start(c) + slot.place % ring_bytes(c);
-	if (!has_place || !c->file->write(at, sums, (size_t) n_sums) ||
-		!c->file->write(at + n_sums, bytes, len) || !c->file->lock())
+	if (!has_place || !c->file->write(c->file, at, sums, (size_t) n_sums) ||
+		!c->file->write(c->file, at + n_sums, bytes, len) || !c->file->lock(c->file))
 		return false;
 	enter(c, &slot);
-	c->file->unlock();
+	c->file->unlock(c->file);
 	return true;
 }
 
