@@ -155,8 +155,7 @@ def time_table(db: Connection, title: str, parquet: str, write: Callable[[], Non
         reader.run(query)
     write()
     time_tier(f"{title}, in the live log", "live", reader, duck)
-    # The commit of a table with a key would write Parquet.
-    for step in ("roll", "offload") if key else ("roll", "commit", "offload"):
+    for step in ("roll", "commit", "offload"):
         db.execute(f"SELECT bifang.{step}('events')")
     time_tier(f"{title}, in offload files", "offload", reader, duck)
     reader.close()
