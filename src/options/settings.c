@@ -149,7 +149,7 @@ const BfSetting bf_settings[] = {
 	 KB(maintenance.max_workers, 4, 1, BF_SETTING_WORKERS_MAX), .plain = true, .configured = true},
 	{"bifang.worker_naptime", "Sets the time between two checks of the tables that have changed.",
 	 "It is also the minimum pause between two runs of a job. The pause doubles after each "
-	 "failure.",
+	 "failure. A flush that is due by its size waits only after a failure.",
 	 WORKER_SECONDS(maintenance.worker_naptime_s, 10, 1)},
 	{"bifang.worker_launch_interval",
 	 "Sets the time between two searches of a database for tables to maintain.", NULL,
@@ -184,7 +184,8 @@ const BfSetting bf_settings[] = {
 	 WORKER_SECONDS(maintenance.worker_commit_age_s, -1, -1)},
 	{"bifang.worker_optimize_age",
 	 "Sets the time from the commit of rows until they are written as Parquet.",
-	 "128 MiB of rows are written earlier. With -1, the freshness decides.",
+	 "Rows that reach bifang.worker_commit_size are written earlier. With -1, the freshness "
+	 "decides.",
 	 WORKER_SECONDS(maintenance.worker_optimize_age_s, -1, -1)},
 	{"bifang.worker_compact_age",
 	 "Sets the age at which files with few deleted rows, and the few small files of a quiet "
@@ -199,8 +200,8 @@ const BfSetting bf_settings[] = {
 	 "GB. A flush and a worker's optimize have no limit.",
 	 KB(maintenance.job_kb_max, -1, -1, INT_MAX)},
 	{"bifang.worker_commit_size",
-	 "Sets the size at which new rows are committed to the lake, whatever their age.", NULL,
-	 KB(maintenance.worker_commit_kb, 65536, 0, INT_MAX), .configured = true},
+	 "Sets the size at which a table's new rows are flushed at once, whatever their age.", NULL,
+	 KB(maintenance.worker_commit_kb, 65536, 1024, INT_MAX), .configured = true},
 	{"bifang.worker_expire_age",
 	 "Sets how long the worker waits before it expires a snapshot that is past its retention.",
 	 "The table properties history.expire.* set the retention, which is five days by default.",

@@ -20,9 +20,9 @@ table_of(void)
 								  .roll_bytes = 128 << 20,
 								  .roll_rows = 10000000,
 								  .commit_age = 5 * MINUTE,
-								  .commit_bytes = 64 << 20,
+								  .flush_bytes = 64 << 20,
 								  .optimize_age = HOUR,
-								  .optimize_bytes = 128 << 20,
+								  .compact_bytes = 128 << 20,
 								  .expire_age = 2 * HOUR,
 								  .garbage_interval = 10 * MINUTE,
 								  .pause = 10 * SECOND}};
@@ -139,14 +139,11 @@ TEST(policy_sizes)
 	bf_backlog_add(&t.backlog.open, 10, 1, START);
 	t.backlog.fullest_bytes = (128 << 20) - 1;
 	t.backlog.fullest_rows = 10000000 - 1;
-	bf_backlog_add(&t.backlog.uncommitted, 10, (64 << 20) - 1, START);
-	bf_backlog_add(&t.backlog.log, 10, (128 << 20) - 1, START);
+	bf_backlog_add(&t.backlog.unpublished, 10, (64 << 20) - 1, START);
 	EXPECT_EQ(bf_policy_next(&t, START).job, BF_JOB_NONE);
 
-	t.backlog.log.bytes++;
-	EXPECT_EQ(bf_policy_next(&t, START).job, BF_JOB_OPTIMIZE);
-	t.backlog.uncommitted.bytes++;
-	EXPECT_EQ(bf_policy_next(&t, START).job, BF_JOB_COMMIT);
+	t.backlog.unpublished.bytes++;
+	EXPECT_EQ(bf_policy_next(&t, START).job, BF_JOB_FLUSH);
 	t.backlog.fullest_rows++;
 	EXPECT_EQ(bf_policy_next(&t, START).job, BF_JOB_ROLL);
 	t.backlog.fullest_rows--;
@@ -154,6 +151,32 @@ TEST(policy_sizes)
 	EXPECT_EQ(bf_policy_next(&t, START).job, BF_JOB_ROLL);
 	t.backlog.tail.bytes++;
 	EXPECT_EQ(bf_policy_next(&t, START).job, BF_JOB_SETTLE);
+}
+
+TEST(policy_flush_by_size_needs_no_pause)
+{
+	static const struct
+	{
+		int64_t bytes;
+		BfJobPast past;
+		int64_t wait;
+	} cases[] = {
+		{64 << 20, {.started = START, .succeeded = true}, 0},
+		{1 << 20, {.started = START, .succeeded = true}, 10 * SECOND},
+		{64 << 20, {.started = START}, 10 * SECOND},
+		{64 << 20, {.started = START, .failures = 2}, 40 * SECOND},
+		{64 << 20, {.started = START, .succeeded = true, .idle = 1}, 20 * SECOND},
+	};
+
+	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++)
+	{
+		BfPolicyTable t = table_of();
+
+		t.limits.flush_age = MINUTE;
+		t.past[BF_JOB_FLUSH] = cases[i].past;
+		bf_backlog_add(&t.backlog.unpublished, 10, cases[i].bytes, START - HOUR);
+		EXPECT_EQ(bf_policy_due(&t, BF_JOB_FLUSH, START), START + cases[i].wait);
+	}
 }
 
 /* A closed ledger's rows are committed before it is offloaded, however young they are. */

@@ -74,7 +74,8 @@ add_table(World *w, int32_t database, int32_t server)
 	t->server = &w->servers[server];
 	t->next = t->database->tables;
 	t->database->tables = t;
-	t->policy.limits = (BfPolicyLimits){.flush_age = MINUTE, .pause = 10 * SECOND};
+	t->policy.limits =
+		(BfPolicyLimits){.flush_age = MINUTE, .flush_bytes = 64 << 20, .pause = 10 * SECOND};
 	bf_backlog_clear(&t->policy.backlog);
 	for (BfJobKind job = 0; job < BF_JOB_COUNT; job++)
 		t->policy.past[job].started = BF_TIME_NEVER;

@@ -6,9 +6,9 @@
 #define NOW ((int64_t) 1000000000)
 #define TABLES_MAX 40
 
-static uint32_t changes[TABLES_MAX + 1];
+static BfChangeCount changes[TABLES_MAX + 1];
 
-static uint32_t
+static BfChangeCount
 counter(uint32_t database, int64_t table_id)
 {
 	(void) database;
@@ -102,7 +102,7 @@ TEST(roster_asks_for_looks)
 	look(&r, t, looked);
 	bf_roster_notice(&r, counter, false, NOW);
 	EXPECT_EQ(t->pool.policy.backlog.look_at, BF_TIME_NEVER);
-	changes[3]++;
+	changes[3].transactions++;
 	bf_roster_notice(&r, counter, false, NOW);
 	EXPECT_EQ(t->pool.policy.backlog.look_at, NOW);
 
@@ -116,6 +116,73 @@ TEST(roster_asks_for_looks)
 	list(&r, d, 0, 3);
 	bf_roster_notice(&r, counter, false, NOW);
 	EXPECT(find(d, 3) == t);
+	bf_roster_forget(&r, d);
+}
+
+/* Runs the job that the pool starts now, and returns its kind. */
+static BfJobKind
+run_next(BfRoster *r, BfJobOutcome *o, BfJobEnd end)
+{
+	const BfPoolStep step = bf_pool_next(&r->pool, NOW);
+	BfRosterStamp stamp;
+
+	if (step.action != BF_POOL_START && step.action != BF_POOL_ASSIGN)
+		return BF_JOB_NONE;
+	(void) bf_roster_task(&step.job, counter, &stamp);
+	bf_pool_began(&r->pool, &step, NOW);
+	o->end = end;
+	o->looked = end == BF_END_DONE;
+	(void) bf_roster_end_job(r, step.worker, o, NOW);
+	EXPECT_EQ(bf_roster_apply_outcome(r, &step.job, stamp, o, NOW, &test_err), BF_OK);
+	bf_roster_notice_size(step.job.table, counter, NOW);
+	return step.job.kind;
+}
+
+static void
+append(BfRoster *r, uint32_t bytes)
+{
+	changes[3].bytes += bytes;
+	bf_roster_notice_sizes(r, counter, NOW);
+}
+
+/* The clock stands still, so no pause ends. */
+TEST(roster_flushes_by_size)
+{
+	BfRoster r = {.host = test_host(), .pool.size = 1, .list_interval = 60};
+	BfJobOutcome *o = new_outcome();
+	BfBacklogPart *unpublished = &o->seen.backlog.unpublished;
+	BfRosterDatabase *d;
+
+	r.defaults = o->seen.limits = (BfPolicyLimits){.flush_bytes = 1000, .pause = 10};
+	changes[3].bytes = UINT32_MAX - 100;
+	REQUIRE_OK(bf_roster_database(&r, 5, NOW, &d, &test_err));
+	list(&r, d, 1 << 3, 1);
+	d->own->pool.policy.past[BF_JOB_GARBAGE].started = NOW;
+	bf_backlog_add(unpublished, 1, 400, NOW);
+	EXPECT_EQ(run_next(&r, o, BF_END_DONE), BF_JOB_LOOK);
+	append(&r, 599);
+	EXPECT_EQ(run_next(&r, o, BF_END_DONE), BF_JOB_NONE);
+
+	/* The bytes were another table's. */
+	append(&r, 1);
+	EXPECT_EQ(run_next(&r, o, BF_END_DONE), BF_JOB_LOOK);
+	EXPECT_EQ(run_next(&r, o, BF_END_DONE), BF_JOB_NONE);
+
+	append(&r, 600);
+	unpublished->bytes = 1000;
+	EXPECT_EQ(run_next(&r, o, BF_END_DONE), BF_JOB_LOOK);
+	EXPECT_EQ(run_next(&r, o, BF_END_DONE), BF_JOB_FLUSH);
+	EXPECT_EQ(run_next(&r, o, BF_END_POSTPONED), BF_JOB_FLUSH);
+	append(&r, 1000);
+	EXPECT_EQ(run_next(&r, o, BF_END_DONE), BF_JOB_NONE);
+
+	/* Somebody else has flushed the table, and then it is locked. */
+	bf_backlog_clear(&o->seen.backlog);
+	look(&r, find(d, 3), &(BfJobOutcome){.looked = true, .seen = o->seen});
+	append(&r, 1000);
+	EXPECT_EQ(run_next(&r, o, BF_END_POSTPONED), BF_JOB_LOOK);
+	append(&r, 1000);
+	EXPECT_EQ(run_next(&r, o, BF_END_DONE), BF_JOB_NONE);
 	bf_roster_forget(&r, d);
 }
 

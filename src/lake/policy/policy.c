@@ -87,12 +87,22 @@ want_roll(const BfPolicyTable *t, int64_t now)
 				now);
 }
 
+bool
+bf_policy_is_full(const BfPolicyTable *t, int64_t more_bytes)
+{
+	const int64_t bytes = t->backlog.unpublished.bytes + more_bytes;
+
+	return bytes > 0 && bytes >= t->limits.flush_bytes;
+}
+
 static int64_t
 want_flush(const BfPolicyTable *t, int64_t now)
 {
 	int64_t rows = when(&t->backlog.unpublished, t->limits.flush_age, false, now);
 	int64_t deletes = when(&t->backlog.deleted, t->limits.flush_age, false, now);
 
+	if (bf_policy_is_full(t, 0))
+		return when(&t->backlog.unpublished, 0, true, now);
 	if (t->limits.flush_age == 0)
 		return BF_TIME_NEVER;
 	return rows < deletes ? rows : deletes;
@@ -111,7 +121,7 @@ want_rows_committed(const BfPolicyTable *t, int64_t now)
 	return when(p, age,
 				(lag->rows > 0 && p->rows >= (lag->rows + 1) / 2) ||
 					(lag->bytes > 0 && p->bytes >= lag->bytes / 2) ||
-					p->bytes >= t->limits.commit_bytes || t->backlog.closed_uncommitted > 0,
+					t->backlog.closed_uncommitted > 0,
 				now);
 }
 
@@ -134,9 +144,7 @@ want_offload(const BfPolicyTable *t, int64_t now)
 static int64_t
 want_optimize(const BfPolicyTable *t, int64_t now)
 {
-	const BfBacklogPart *log = &t->backlog.log;
-
-	return when(log, t->limits.optimize_age, log->bytes >= t->limits.optimize_bytes, now);
+	return when(&t->backlog.log, t->limits.optimize_age, false, now);
 }
 
 static int64_t
@@ -155,7 +163,7 @@ want_compact(const BfPolicyTable *t, int64_t now)
 						? t->limits.flush_age * COMPACT_FLUSHES
 						: COMPACT_PAUSE_MAX;
 
-	if (last == BF_TIME_NEVER || t->backlog.files.bytes >= t->limits.optimize_bytes ||
+	if (last == BF_TIME_NEVER || t->backlog.files.bytes >= t->limits.compact_bytes ||
 		t->backlog.many_flushes_since > last)
 		return due;
 	return due > later(last, pause) ? due : later(last, pause);
@@ -339,6 +347,16 @@ bf_policy_retry_time(const BfJobPast *past, int64_t pause)
 	return later(past->started, past->unanswered && wait > probe_wait ? probe_wait : wait);
 }
 
+/* Each such flush has moved rows, so they follow each other only while writers keep filling the
+ * table. */
+static bool
+needs_no_pause(const BfPolicyTable *t, BfJobKind job)
+{
+	const BfJobPast *past = &t->past[job];
+
+	return job == BF_JOB_FLUSH && past->succeeded && past->idle == 0 && bf_policy_is_full(t, 0);
+}
+
 int64_t
 bf_policy_due(const BfPolicyTable *t, BfJobKind job, int64_t now)
 {
@@ -353,7 +371,7 @@ bf_policy_due(const BfPolicyTable *t, BfJobKind job, int64_t now)
 		return wanted;
 	if (past->started > now)
 		return now;
-	allowed = bf_policy_retry_time(past, t->limits.pause);
+	allowed = needs_no_pause(t, job) ? past->started : bf_policy_retry_time(past, t->limits.pause);
 	return wanted > allowed ? wanted : allowed;
 }
 

@@ -29,7 +29,8 @@
  *   never           there is nothing
  *
  * but not before its last run is a pause ago, which doubles with each run that failed or changed
- * nothing. What is dated later than now was written before the clock was set back, and is due now.
+ * nothing. Only a flush that is due by its size needs no pause, if the last one has done its work.
+ * What is dated later than now was written before the clock was set back, and is due now.
  * A table's jobs are tried in the order above, so that what one makes the next one finds.
  *
  * Background jobs may take long, and no row waits for them. The others are urgent. pool.h chooses
@@ -143,6 +144,7 @@ typedef struct BfJobPast
 	int32_t failures; /* runs that failed, since one that did not */
 	int32_t idle;	  /* runs that changed nothing of what makes it due */
 	bool unanswered;  /* the last one failed because a server did not answer */
+	bool succeeded;	  /* the last one is known to have neither failed nor given way */
 } BfJobPast;
 
 /* How far the lake may be behind; 0 = as far as it likes. */
@@ -170,11 +172,11 @@ typedef struct BfPolicyLimits
 	int64_t roll_age;
 	int64_t roll_bytes;
 	int64_t roll_rows;
-	int64_t flush_age; /* 0: there are no flushes */
+	int64_t flush_age;	 /* 0: no age makes a flush due */
+	int64_t flush_bytes; /* of unpublished rows, whatever the ages are */
 	int64_t commit_age;
-	int64_t commit_bytes;
 	int64_t optimize_age;
-	int64_t optimize_bytes;
+	int64_t compact_bytes; /* of files that are due, which then wait for no further flushes */
 	int64_t expire_age;
 	int64_t garbage_interval;
 	BfLagLimits lag; /* rows are committed when half of it is reached */
@@ -210,6 +212,8 @@ extern void bf_backlog_add(BfBacklogPart *p, int64_t rows, int64_t bytes, int64_
 extern int64_t bf_policy_wait(int64_t pause, int32_t runs);
 /* When a job may run again. A server's outage is looked into at least once a minute. */
 extern int64_t bf_policy_retry_time(const BfJobPast *past, int64_t pause);
+/* Is a flush due by its size, once the table has `more_bytes` of rows beyond its backlog? */
+extern bool bf_policy_is_full(const BfPolicyTable *t, int64_t more_bytes);
 /* When the job may run, BF_TIME_NEVER if it need not. */
 extern int64_t bf_policy_due(const BfPolicyTable *t, BfJobKind job, int64_t now);
 /* Does the table still need a job whose last run failed? Another job, an operator or a changed

@@ -412,6 +412,7 @@ bf_pool_ended(BfPool *p, int32_t worker, BfJobEnd end, int64_t now)
 		past->failures = end == BF_END_DONE ? 0 : past->failures + 1;
 		past->unanswered = end == BF_END_UNANSWERED;
 	}
+	past->succeeded = end == BF_END_DONE;
 	set_running(j, false);
 	w->state = BF_WORKER_IDLE;
 	w->since = now;

@@ -296,10 +296,36 @@ bf_roster_notice(BfRoster *r, BfChangeCounter counter, bool all, int64_t now)
 				p->policy.limits = r->defaults;
 			if (all)
 				renew(t, now);
-			else if (t->changes != counter(d->oid, t->subject.table_id))
+			else if (t->changes.transactions != counter(d->oid, t->subject.table_id).transactions)
 				ask_for_look(t, now);
 		}
 	}
+}
+
+/* A look that has succeeded renews `changes`, so the same bytes never ask twice. After any other
+ * look the pause holds. A table that is known to be full waits for its flush, and needs no look. */
+void
+bf_roster_notice_size(BfPoolTable *table, BfChangeCounter counter, int64_t now)
+{
+	BfRosterTable *t = (BfRosterTable *) table;
+	const BfRosterDatabase *d = (const BfRosterDatabase *) table->database;
+	BfJobPast *last_look = &table->policy.past[BF_JOB_LOOK];
+
+	if (!t->is_listed || t->subject.relid == 0 || table->urgent_runs || !last_look->succeeded ||
+		bf_policy_is_full(&table->policy, 0) ||
+		!bf_policy_is_full(&table->policy,
+						   counter(d->oid, t->subject.table_id).bytes - t->changes.bytes))
+		return;
+	last_look->started = BF_TIME_NEVER;
+	ask_for_look(t, now);
+}
+
+void
+bf_roster_notice_sizes(BfRoster *r, BfChangeCounter counter, int64_t now)
+{
+	for (BfPoolDatabase *d = r->pool.databases; d != NULL; d = d->next)
+		for (BfPoolTable *t = d->tables; t != NULL; t = t->next)
+			bf_roster_notice_size(t, counter, now);
 }
 
 /* ---- databases ---- */

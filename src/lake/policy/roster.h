@@ -8,6 +8,10 @@
  * looked at when its counter has moved, and once in `list_interval`. A table is looked at when its
  * counter has moved, when the list shows another definition or pointer, and when the last look has
  * asked for it. The caller adds and removes databases.
+ *
+ * Sessions also count the bytes that they append to each table. When these bytes and the backlog of
+ * the last look together reach the size of a flush, the table is looked at without a pause. The
+ * count is only a hint: the look decides whether a flush is due.
  */
 #ifndef BF_LAKE_POLICY_ROSTER_H
 #define BF_LAKE_POLICY_ROSTER_H
@@ -36,6 +40,13 @@ typedef struct BfRosterServer
 	BfRosterCounts counts;
 } BfRosterServer;
 
+/* What sessions have counted of a table. Both numbers wrap around, and may include other tables. */
+typedef struct BfChangeCount
+{
+	uint32_t transactions;
+	uint32_t bytes; /* appended to the log */
+} BfChangeCount;
+
 typedef struct BfRosterTable
 {
 	BfPoolTable pool;
@@ -44,8 +55,8 @@ typedef struct BfRosterTable
 	/* The last conflict with a statement, for urgent and for background jobs. */
 	BfJobSetback setbacks[2];
 	uint64_t definition;
-	uint32_t changes;  /* the table's change counter before the last check for pending work */
-	uint32_t renewals; /* number of requests to read the table's metadata again */
+	BfChangeCount changes; /* the table's change counter before the last check for pending work */
+	uint32_t renewals;	   /* number of requests to read the table's metadata again */
 	/* The database's last list had the table; otherwise it is removed when its jobs end. */
 	bool is_listed;
 } BfRosterTable;
@@ -75,12 +86,12 @@ typedef struct BfRoster
 /* A table's counters at the time when a task began. */
 typedef struct BfRosterStamp
 {
-	uint32_t changes;
+	BfChangeCount changes;
 	uint32_t renewals;
 } BfRosterStamp;
 
 /* Returns the counter of a table's changes. Table id 0 stands for the database's list of tables. */
-typedef uint32_t (*BfChangeCounter)(uint32_t database, int64_t table_id);
+typedef BfChangeCount (*BfChangeCounter)(uint32_t database, int64_t table_id);
 
 /*
  * Finds the scheduler's record of a database, or adds one and schedules the listing of its tables.
@@ -94,6 +105,10 @@ extern void bf_roster_forget(BfRoster *r, BfRosterDatabase *d);
  * checked and its metadata is read again.
  */
 extern void bf_roster_notice(BfRoster *r, BfChangeCounter counter, bool all, int64_t now);
+/* Schedules a check of the table at once, if its new rows may have made a flush due by its size. */
+extern void bf_roster_notice_size(BfPoolTable *table, BfChangeCounter counter, int64_t now);
+/* The same for all tables. */
+extern void bf_roster_notice_sizes(BfRoster *r, BfChangeCounter counter, int64_t now);
 
 /*
  * Builds the message that tells a worker to do the job. *stamp gets the table's current counters,

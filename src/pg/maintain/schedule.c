@@ -9,8 +9,8 @@
 #include "pg/server/settings.h"
 
 #define SETTLE_BYTES ((int64) 16 << 20)
-/* Optimize is due when logical files have this many bytes, enough for one Parquet file. */
-#define OPTIMIZE_BYTES ((int64) 128 << 20)
+/* Files of so many bytes are compacted at once, since they are enough for one Parquet file. */
+#define COMPACT_BYTES ((int64) 128 << 20)
 
 static int64
 seconds(int64 option, int64 setting)
@@ -33,8 +33,8 @@ bifang_limits_of(const BifangOptions *o, BfPolicyLimits *l)
 	l->roll_age = seconds(o == NULL ? 0 : o->roll_age, bifang_worker_roll_age_s);
 	l->roll_bytes = (int64) bifang_ledger_kb_max * 1024;
 	l->roll_rows = bifang_worker_roll_rows;
-	l->commit_bytes = (int64) bifang_worker_commit_kb * 1024;
-	l->optimize_bytes = OPTIMIZE_BYTES;
+	l->flush_bytes = (int64) bifang_worker_commit_kb * 1024;
+	l->compact_bytes = COMPACT_BYTES;
 	l->expire_age = seconds(0, bifang_worker_expire_age_s);
 	l->garbage_interval = seconds(0, bifang_worker_garbage_interval_s);
 	bifang_lag_limits(o, &l->lag);

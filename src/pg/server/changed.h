@@ -4,6 +4,10 @@
  * Each table has a counter in shared memory, which it may share with other tables. A transaction
  * that has written raises the counters of the tables that it has noted, once its changes are
  * visible. A prepared transaction raises them when it is prepared, and keeps the tables' locks.
+ *
+ * The scheduler reads the counters after each nap. A second counter adds up the bytes that all
+ * writers append to the table. Each sixteenth of the size of a flush raises an alarm and wakes the
+ * scheduler, which alone knows how much the table had before (lake/policy/roster.h).
  */
 #ifndef BIFANG_PG_SERVER_CHANGED_H
 #define BIFANG_PG_SERVER_CHANGED_H
@@ -37,5 +41,19 @@ extern void bifang_changed_note(int64 table_id);
 extern void bifang_changed_notify(int64 table_id);
 /* Returns the table's change counter. Without shared memory, each call returns another number. */
 extern uint32 bifang_changed_count(Oid database, int64 table_id);
+
+/*
+ * Counts the bytes that a transaction has appended to the table's log. Call it once the transaction
+ * is committed or prepared. It raises no error.
+ */
+extern void bifang_changed_add_bytes(int64 table_id, int64 bytes);
+/* Returns the sum of those bytes, which wraps around. */
+extern uint32 bifang_changed_bytes(Oid database, int64 table_id);
+/* Returns how often appended bytes have woken the scheduler. */
+extern uint32 bifang_changed_alarms(void);
+
+/* Records the scheduler's process id, or 0 when it exits. */
+extern void bifang_changed_set_scheduler(int pid);
+extern void bifang_changed_wake_scheduler(void);
 
 #endif

@@ -14,7 +14,7 @@ static const struct
 	[BIFANG_SHARED_ONCE] = {"bifang said once", 4096},
 	[BIFANG_SHARED_STASHES] = {"bifang caches", 8},
 	[BIFANG_SHARED_THREADS] = {"bifang threads", 1},
-	[BIFANG_SHARED_CHANGED] = {"bifang changed tables", 65536},
+	[BIFANG_SHARED_CHANGED] = {"bifang changed tables", 2 + 2 * 65536},
 	[BIFANG_SHARED_ACTIVITY] = {"bifang activity", 1024 * BIFANG_SHARED_ACTIVITY_BYTES / 4},
 	[BIFANG_SHARED_LOADS] = {"bifang loaded keys", 1},
 	[BIFANG_SHARED_OUTAGES] = {"bifang outages", 192},

@@ -189,7 +189,7 @@ take_report(Database *d, int64 now)
 	if (!is_decided)
 		return;
 	(void) pg_atomic_fetch_add_u32(&bifang_keeper_shared()->decisions, 1);
-	wake(&bifang_keeper_shared()->launcher);
+	bifang_changed_wake_scheduler();
 }
 
 static bool

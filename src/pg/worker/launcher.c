@@ -3,7 +3,7 @@
  *
  * After each nap it reads pg_database and the counters of changed tables. While there are workers
  * it reads pg_database every second, because whoever drops, renames, moves or copies a database
- * waits five seconds for them to leave.
+ * waits five seconds for them to leave. Writers that append many rows wake it before the nap's end.
  */
 #include "pg/ingest/mirrors.h"
 #include "pg/maintain/lag.h"
@@ -40,6 +40,7 @@ typedef struct Launcher
 	int64 napped_at;
 	int64 watched_at;
 	uint32 decisions; /* of leases; their tables are scheduled without waiting for the nap's end */
+	uint32 alarms;	  /* of writers (pg/server/changed.h) */
 	bool has_reloaded;
 	bool says_it_runs; /* it holds the lock that bifang_maintenance_runs() tests */
 } Launcher;
@@ -47,7 +48,7 @@ typedef struct Launcher
 static void
 at_exit(int code, Datum arg)
 {
-	pg_atomic_write_u32(&bifang_keeper_shared()->launcher, 0);
+	bifang_changed_set_scheduler(0);
 	bifang_pool_terminate(true);
 }
 
@@ -91,7 +92,7 @@ end_nap(Launcher *l, int64 now)
 	bifang_roster.pool.size = Max(1, Min(bifang_max_workers, room));
 	bifang_roster.pool.nap = bifang_worker_naptime_s * USECS_PER_SEC;
 	bf_roster_report(&bifang_roster, bifang_activities(), now);
-	bf_roster_notice(&bifang_roster, bifang_changed_count, l->has_reloaded || now < l->napped_at,
+	bf_roster_notice(&bifang_roster, bifang_roster_changes, l->has_reloaded || now < l->napped_at,
 					 now);
 	l->has_reloaded = false;
 	l->napped_at = now;
@@ -117,14 +118,18 @@ do_round(Launcher *l, int64 now)
 {
 	int64 wake;
 	const uint32 decisions = pg_atomic_read_u32(&bifang_keeper_shared()->decisions);
+	const uint32 alarms = bifang_changed_alarms();
 
 	if (decisions != l->decisions || l->has_reloaded || now < l->napped_at ||
 		now >= l->napped_at + bifang_roster.pool.nap)
 		end_nap(l, now);
 	else if (bf_pool_needs_watching(&bifang_roster.pool) && now >= l->watched_at + WATCH_US)
 		watch_databases(l, now);
+	if (alarms != l->alarms)
+		bf_roster_notice_sizes(&bifang_roster, bifang_roster_changes, now);
 	wake = bifang_pool_work(now);
 	l->decisions = decisions;
+	l->alarms = alarms;
 	say_whether_it_runs(l);
 	if (bf_pool_needs_watching(&bifang_roster.pool))
 		wake = Min(wake, l->watched_at + WATCH_US);
@@ -151,7 +156,7 @@ bifang_launcher_main(Datum arg)
 	bifang_await_promotion(stand_by);
 	BackgroundWorkerInitializeConnection(NULL, NULL, 0);
 	before_shmem_exit(at_exit, 0);
-	pg_atomic_write_u32(&bifang_keeper_shared()->launcher, (uint32) MyProcPid);
+	bifang_changed_set_scheduler(MyProcPid);
 	bifang_roster.host = bifang_host();
 	MemoryContextSwitchTo(TopMemoryContext);
 	for (;;)

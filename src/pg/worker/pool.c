@@ -13,7 +13,6 @@
 #include "storage/proc.h"
 #include "utils/memutils.h"
 
-#include "pg/server/changed.h"
 #include "pg/server/error.h"
 #include "pg/worker/internal.h"
 
@@ -88,7 +87,7 @@ static void
 assign(const BfPoolStep *step, int64 now)
 {
 	Process *p = &processes[step->worker];
-	const BfJobTask task = bf_roster_task(&step->job, bifang_changed_count, &p->stamp);
+	const BfJobTask task = bf_roster_task(&step->job, bifang_roster_changes, &p->stamp);
 
 	pg_atomic_write_u32(&((BifangWorkerShared *) dsm_segment_address(p->segment))->interrupted, 0);
 	/* A worker that has just ended is found by collect(). */
@@ -142,6 +141,8 @@ finish(int32 worker, const BfJobOutcome *o, int64 now)
 		ereport(LOG, (errmsg("maintenance that needs server \"%s\" pauses for %d seconds",
 							 s->is.name, (int) (s->pool.pause / USECS_PER_SEC))));
 	BIFANG_CALL(bf_roster_apply_outcome, &bifang_roster, &w->job, processes[worker].stamp, o, now);
+	/* Rows may have come after the job's last look. */
+	bf_roster_notice_size(w->job.table, bifang_roster_changes, now);
 }
 
 static void

@@ -16,6 +16,7 @@
 #include "utils/timestamp.h"
 
 #include "pg/server/activity.h"
+#include "pg/server/changed.h"
 #include "pg/server/error.h"
 #include "pg/server/lists.h"
 
@@ -24,6 +25,13 @@
 #define INVALID_DATABASE_LIMIT (-2)
 
 BfRoster bifang_roster;
+
+BfChangeCount
+bifang_roster_changes(uint32_t database, int64_t table_id)
+{
+	return (BfChangeCount){bifang_changed_count(database, table_id),
+						   bifang_changed_bytes(database, table_id)};
+}
 
 /* ---- databases ---- */
 

@@ -28,6 +28,8 @@ extern bool bifang_maintained_databases(List **oids);
 extern bool bifang_database_is_locked(Oid database);
 /* Stops scheduling work for all databases, and forgets the databases that have no worker. */
 extern void bifang_roster_give_up(void);
+/* Returns a table's counters of pg/server/changed.h. It is the roster's BfChangeCounter. */
+extern BfChangeCount bifang_roster_changes(uint32_t database, int64_t table_id);
 
 /* Takes the next step in pruning a standby's caches (standby.c). It does not wait. */
 extern void bifang_standby_prune_caches(void);

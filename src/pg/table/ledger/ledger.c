@@ -27,6 +27,7 @@
 #include "io/publish.h"
 #include "log/ledger/recent.h"
 #include "pg/catalog/rows/rows.h"
+#include "pg/server/changed.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/remove.h"
@@ -115,11 +116,17 @@ writer_open(BifangWriter *w, const BifangLedger *l, BfError *err)
 	return true;
 }
 
+/* Of the ledger's last segment and its tail. */
+static int64
+bytes_before(BifangNextEntry end)
+{
+	return end.files.position + end.tail_bytes;
+}
+
 static bool
 ledger_full(BifangNextEntry end)
 {
-	return end.files.segment > 0 ||
-		   end.files.position + end.tail_bytes >= (int64) bifang_ledger_kb_max * 1024;
+	return end.files.segment > 0 || bytes_before(end) >= (int64) bifang_ledger_kb_max * 1024;
 }
 
 /* Of who has its lock. NULL: it is not ours to write. */
@@ -701,6 +708,8 @@ forget_writer(BifangWriter *w, BifangFate fate)
 	Assert(fate == BIFANG_FATE_CUT || w->broken || bifang_place_same(w->end, w->recorded));
 
 	dlist_delete(&w->node);
+	if (fate != BIFANG_FATE_CUT)
+		bifang_changed_add_bytes(w->ledger.table_id, bytes_before(w->end) - bytes_before(w->start));
 	if (goes_on)
 		leave_for_next(w);
 	if (remove)

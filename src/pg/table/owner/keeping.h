@@ -95,7 +95,6 @@ extern const BifangLeaseVerdict *bifang_kept_lease_verdict(const BifangKeptLease
 
 typedef struct BifangKeeperShared
 {
-	pg_atomic_uint32 launcher;		/* its process id, or 0 */
 	pg_atomic_uint32 decisions;		/* counts the visits that have changed a lease's state */
 	pg_atomic_uint32 keeper;		/* its process id, or 0 */
 	pg_atomic_uint32 visitor;		/* its process id, or 0 */
