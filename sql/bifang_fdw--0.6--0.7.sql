@@ -480,6 +480,12 @@ UPDATE bifang.schema_mirror_table t SET changed_lsn = s.applied_lsn FROM bifang.
 COMMENT ON FUNCTION bifang.acknowledge(regclass) IS
 	'Accepts how a mirror or a fed table differs from its source now. The alerts differs and stale end, and queries of the mirror pass. Returns the number of causes.';
 
+-- Primary keys ------------------------------------------------------------------------------------
+
+ALTER TABLE bifang.key_entry ADD members bigint;
+COMMENT ON COLUMN bifang.key_entry.members IS
+	'If consecutive rows share the entry: a bit for each of their keys, among the 64 keys that end with this one.';
+
 -- The end -----------------------------------------------------------------------------------------
 
 -- This comes last, because it needs every table of the new version.

@@ -509,11 +509,14 @@ CREATE TABLE bifang.key_entry (
 	table_id bigint NOT NULL,
 	ledger_id bigint NOT NULL,
 	entry bigint NOT NULL,
-	key bytea NOT NULL
+	key bytea NOT NULL,
+	members bigint
 ) USING heap;
 CREATE INDEX key_entry_idx ON bifang.key_entry (table_id, key);
 ALTER TABLE bifang.key_entry ALTER COLUMN key SET STATISTICS 0;
 COMMENT ON TABLE bifang.key_entry IS 'The primary key of each row that is in a ledger.';
+COMMENT ON COLUMN bifang.key_entry.members IS
+	'If consecutive rows share the entry: a bit for each of their keys, among the 64 keys that end with this one.';
 
 CREATE TABLE bifang.key_run (
 	table_id bigint NOT NULL,

@@ -21,6 +21,8 @@ step b1		{ BEGIN; }
 step sp1	{ SAVEPOINT s; }
 step new1	{ INSERT INTO t VALUES (3, 1) ON CONFLICT (id) DO UPDATE SET v = excluded.v; }
 step all1	{ INSERT INTO t VALUES (4, 1), (1, 1), (2, 1) ON CONFLICT (id) DO UPDATE SET v = excluded.v; }
+step many1	{ INSERT INTO t SELECT g, 1 FROM generate_series(10, 14) g; }
+step slow1	{ INSERT INTO t SELECT g, 1 FROM generate_series(10, 14) g WHERE g < 14 OR pg_advisory_xact_lock(1) IS NOT NULL; }
 step d1		{ DELETE FROM t WHERE id = 1; }
 step u1		{ UPDATE t SET id = 3 WHERE id = 2; }
 step o1		{ SELECT rows FROM bifang.flush('t'); }
@@ -36,6 +38,11 @@ step old2	{ INSERT INTO t VALUES (1, 2), (2, 2) ON CONFLICT (id) DO UPDATE SET v
 step err2	{ INSERT INTO t VALUES (3, 2); }
 step one2	{ INSERT INTO t VALUES (1, 2); }
 step skip2	{ INSERT INTO t VALUES (3, 2), (5, 2) ON CONFLICT DO NOTHING RETURNING id; }
+step b2		{ BEGIN; }
+step hold2	{ SELECT pg_advisory_lock(1); }
+step free2	{ SELECT pg_advisory_unlock(1); }
+step mid2	{ INSERT INTO t VALUES (12, 2); }
+step a2		{ ROLLBACK; }
 step u2		{ UPDATE t SET v = v + 10; }
 step key2	{ SELECT * FROM t WHERE id IN (1, 2, 3) ORDER BY id; }
 step set2	{ SELECT bifang.set_primary_key('t', 'v'); }
@@ -47,6 +54,11 @@ permutation b1 new1 err2 c1 r1
 permutation b1 new1 skip2 c1 r1
 permutation b1 sp1 new1 err2 rb1 c1 r1
 permutation b1 all1 up2 old2 c1 r1
+
+# Keys that follow each other share an entry. A writer of one of them waits for it, or comes before it.
+permutation b1 many1 mid2 c1 r1
+permutation hold2 slow1 mid2 free2 r1
+permutation hold2 slow1 b2 mid2 free2 a2 r1
 
 # DELETE frees a key, and UPDATE takes one.
 permutation b1 d1 one2 c1 r1

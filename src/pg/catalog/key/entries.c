@@ -7,9 +7,11 @@
 #include "access/tableam.h"
 #include "access/xact.h"
 #include "commands/sequence.h"
+#include "port/pg_bitutils.h"
 #include "utils/fmgroids.h"
 #include "utils/snapmgr.h"
 
+#include "read/key_index/group.h"
 #include "pg/catalog/rows/mapper.h"
 #include "pg/server/host.h"
 #include "pg/server/version.h"
@@ -20,7 +22,8 @@ enum
 	ENTRY_LEDGER,
 	ENTRY_ENTRY,
 	ENTRY_KEY,
-	ENTRY_NATTS = ENTRY_KEY
+	ENTRY_MEMBERS,
+	ENTRY_NATTS = ENTRY_MEMBERS
 };
 
 typedef struct StateRow
@@ -73,55 +76,139 @@ bifang_key_entries_close(BifangKeyEntries *e)
 	pfree(e);
 }
 
-static BifangKeyEntry
-entry_of(const BifangKeyEntries *e, HeapTuple tuple)
+bool
+bifang_key_entries_can_share(const BifangKeyEntries *e)
 {
-	Datum values[ENTRY_NATTS];
-	bool nulls[ENTRY_NATTS];
-	const TransactionId xmin = HeapTupleHeaderGetXmin(tuple->t_data);
-
-	bifang_rows_read(e->rel, tuple, ENTRY_NATTS, values, nulls);
-	return (BifangKeyEntry){.ledger_id = DatumGetInt64(values[BIFANG_SLOT(ENTRY_LEDGER)]),
-							.entry = DatumGetInt64(values[BIFANG_SLOT(ENTRY_ENTRY)]),
-							.tid = tuple->t_self,
-							.xmin = xmin,
-							.cmin = TransactionIdIsCurrentTransactionId(xmin)
-										? HeapTupleHeaderGetCmin(tuple->t_data)
-										: InvalidCommandId};
+	return RelationGetDescr(e->rel)->natts >= ENTRY_MEMBERS;
 }
 
-List *
-bifang_key_entries_find(BifangKeyEntries *e, const BfPkKey *key, Snapshot snap)
+/* ---- searching ---- */
+
+/* A row of bifang.key_entry. */
+typedef struct Stored
 {
-	SnapshotData dirty;
-	BifangKeyDatum room;
-	ScanKeyData keys[2];
-	BifangRows rows;
-	HeapTuple tuple;
-	List *found = NIL;
+	BifangKeyEntry entry;
+	BfPkKey key;
+	uint64 members; /* 0: the entry is that of `key` alone */
+} Stored;
 
-	InitDirtySnapshot(dirty);
-	bifang_rows_key_int8(&keys[0], ENTRY_TABLE, e->table_id);
-	ScanKeyInit(&keys[1], ENTRY_KEY, BTEqualStrategyNumber, F_BYTEAEQ,
-				bifang_key_datum(key, &room));
-	rows = bifang_rows_begin_on(e->rel, e->by_key, snap != NULL ? snap : &dirty, 2, keys);
-	while ((tuple = bifang_rows_next(&rows)) != NULL)
-	{
-		BifangKeyEntry *entry = palloc(sizeof *entry);
+static bool
+next_stored(const BifangKeyEntries *e, BifangRows *rows, Stored *out)
+{
+	HeapTuple tuple = bifang_rows_next(rows);
+	Datum values[ENTRY_NATTS];
+	bool nulls[ENTRY_NATTS] = {[BIFANG_SLOT(ENTRY_MEMBERS)] = true};
+	TransactionId xmin;
+	const bytea *key;
 
-		*entry = entry_of(e, tuple);
-		entry->running = snap != NULL ? InvalidTransactionId : dirty.xmin;
-		found = lappend(found, entry);
-	}
-	bifang_rows_end(&rows);
-	return found;
+	if (tuple == NULL)
+		return false;
+	xmin = HeapTupleHeaderGetXmin(tuple->t_data);
+	bifang_rows_read(e->rel, tuple, bifang_key_entries_can_share(e) ? ENTRY_NATTS : ENTRY_KEY,
+					 values, nulls);
+	out->entry = (BifangKeyEntry){.ledger_id = DatumGetInt64(values[BIFANG_SLOT(ENTRY_LEDGER)]),
+								  .entry = DatumGetInt64(values[BIFANG_SLOT(ENTRY_ENTRY)]),
+								  .tid = tuple->t_self,
+								  .xmin = xmin,
+								  .cmin = TransactionIdIsCurrentTransactionId(xmin)
+											  ? HeapTupleHeaderGetCmin(tuple->t_data)
+											  : InvalidCommandId};
+	key = DatumGetByteaPP(values[BIFANG_SLOT(ENTRY_KEY)]);
+	out->key = (BfPkKey){(uint8) Max(Min(VARSIZE_ANY_EXHDR(key), BF_PK_BYTES_MAX), 1)};
+	memcpy(out->key.bytes, VARDATA_ANY(key), Min(VARSIZE_ANY_EXHDR(key), BF_PK_BYTES_MAX));
+	out->members = nulls[BIFANG_SLOT(ENTRY_MEMBERS)]
+					   ? 0
+					   : (uint64) DatumGetInt64(values[BIFANG_SLOT(ENTRY_MEMBERS)]);
+	return true;
+}
+
+/* Returns the keys of the group of `key` that the row has. */
+static uint64
+keys_in_group(const Stored *s, const BfPkKey *key)
+{
+	if (!bf_pk_share_group(&s->key, key))
+		return 0;
+	return s->members != 0 ? s->members : bf_pk_group_bit(&s->key);
 }
 
 static bool
-is_shown(BifangKeyEntry entry, Snapshot snap)
+is_shown(const BifangKeyEntry *entry, Snapshot snap)
 {
-	return entry.cmin != InvalidCommandId ? entry.cmin < snap->curcid
-										  : !XidInMVCCSnapshot(entry.xmin, snap);
+	return snap != NULL &&
+		   (entry->cmin != InvalidCommandId ? entry->cmin < snap->curcid
+											: !XidInMVCCSnapshot(entry->xmin, snap));
+}
+
+/* A scan of the entries from a key to the end of its group. It must not be copied. */
+typedef struct GroupScan
+{
+	BifangKeyDatum from;
+	BifangKeyDatum end;
+	BifangRows rows;
+} GroupScan;
+
+static void
+begin_group(GroupScan *g, const BifangKeyEntries *e, const BfPkKey *from, Snapshot snap)
+{
+	const BfPkKey end = bf_pk_group_end(from);
+	ScanKeyData keys[3];
+
+	bifang_rows_key_int8(&keys[0], ENTRY_TABLE, e->table_id);
+	ScanKeyInit(&keys[1], ENTRY_KEY, BTGreaterEqualStrategyNumber, F_BYTEAGE,
+				bifang_key_datum(from, &g->from));
+	ScanKeyInit(&keys[2], ENTRY_KEY, BTLessEqualStrategyNumber, F_BYTEALE,
+				bifang_key_datum(&end, &g->end));
+	g->rows = bifang_rows_begin_on(e->rel, e->by_key, snap, lengthof(keys), keys);
+}
+
+/* One search finds the key's own entries and the shared ones, unless it meets another key between
+ * them. */
+List *
+bifang_key_entries_find(BifangKeyEntries *e, const BfPkKey *key, Snapshot snap, Snapshot except)
+{
+	const BfPkKey end = bf_pk_group_end(key);
+	const uint64 bit = bf_pk_group_bit(key);
+	SnapshotData dirty;
+	GroupScan g;
+	Stored s;
+	List *found = NIL;
+
+	InitDirtySnapshot(dirty);
+	begin_group(&g, e, key, snap != NULL ? snap : &dirty);
+	while (next_stored(e, &g.rows, &s))
+	{
+		if ((keys_in_group(&s, key) & bit) != 0 && !is_shown(&s.entry, except))
+		{
+			s.entry.entry += pg_popcount64(s.members & (bit - 1));
+			s.entry.running = snap != NULL ? InvalidTransactionId : dirty.xmin;
+			if (s.members != 0)
+				ItemPointerSetInvalid(&s.entry.tid);
+			found = lappend(found, bifang_copy_bytes(&s.entry, sizeof s.entry));
+		}
+		if (bf_pk_compare(&s.key, key) > 0 && bf_pk_compare(&s.key, &end) < 0)
+		{
+			bifang_rows_end(&g.rows);
+			begin_group(&g, e, &end, snap != NULL ? snap : &dirty);
+		}
+	}
+	bifang_rows_end(&g.rows);
+	return found;
+}
+
+uint64
+bifang_key_entries_of_group(BifangKeyEntries *e, const BfPkKey *key)
+{
+	SnapshotData dirty;
+	GroupScan g;
+	Stored s;
+	uint64 found = 0;
+
+	InitDirtySnapshot(dirty);
+	begin_group(&g, e, key, &dirty);
+	while (next_stored(e, &g.rows, &s))
+		found |= keys_in_group(&s, key);
+	bifang_rows_end(&g.rows);
+	return found;
 }
 
 bool
@@ -130,38 +217,52 @@ bifang_key_entries_next(BifangKeyEntries *e, BfPkKey *key, Snapshot snap, Snapsh
 	BifangKeyDatum room;
 	ScanKeyData keys[2];
 	BifangRows rows;
-	HeapTuple tuple;
-	bool isnull;
+	Stored s;
+	bool found;
 
 	bifang_rows_key_int8(&keys[0], ENTRY_TABLE, e->table_id);
 	ScanKeyInit(&keys[1], ENTRY_KEY, BTGreaterEqualStrategyNumber, F_BYTEAGE,
 				bifang_key_datum(key, &room));
 	rows = bifang_rows_begin_on(e->rel, e->by_key, snap, 2, keys);
 	do
-		tuple = bifang_rows_next(&rows);
-	while (tuple != NULL && except != NULL && is_shown(entry_of(e, tuple), except));
-	if (tuple != NULL)
-	{
-		const bytea *found =
-			DatumGetByteaPP(heap_getattr(tuple, ENTRY_KEY, e->rel->rd_att, &isnull));
-
-		key->len = (uint8) Min(VARSIZE_ANY_EXHDR(found), BF_PK_BYTES_MAX);
-		memcpy(key->bytes, VARDATA_ANY(found), key->len);
-	}
+		found = next_stored(e, &rows, &s);
+	while (found && is_shown(&s.entry, except));
 	bifang_rows_end(&rows);
-	return tuple != NULL;
+	if (!found)
+		return false;
+	s.key = bf_pk_group_key(&s.key, 0);
+	if (bf_pk_compare(&s.key, key) > 0)
+		*key = s.key;
+	return true;
+}
+
+/* ---- writing ---- */
+
+static ItemPointerData
+put_stored(BifangKeyEntries *e, const Stored *s, CommandId cid)
+{
+	BifangKeyDatum room;
+	Datum values[ENTRY_NATTS] = {Int64GetDatum(e->table_id), Int64GetDatum(s->entry.ledger_id),
+								 Int64GetDatum(s->entry.entry), bifang_key_datum(&s->key, &room),
+								 Int64GetDatum((int64) s->members)};
+	bool nulls[ENTRY_NATTS] = {[BIFANG_SLOT(ENTRY_MEMBERS)] = s->members == 0};
+
+	return bifang_inserter_put(e->inserter, values, nulls, cid);
 }
 
 ItemPointerData
 bifang_key_entries_put(BifangKeyEntries *e, const BfPkKey *key, int64 ledger_id, int64 entry,
 					   CommandId cid)
 {
-	BifangKeyDatum room;
-	Datum values[ENTRY_NATTS] = {Int64GetDatum(e->table_id), Int64GetDatum(ledger_id),
-								 Int64GetDatum(entry), bifang_key_datum(key, &room)};
-	bool nulls[ENTRY_NATTS] = {false};
+	return put_stored(e, &(Stored){{ledger_id, entry}, *key}, cid);
+}
 
-	return bifang_inserter_put(e->inserter, values, nulls, cid);
+ItemPointerData
+bifang_key_entries_put_shared(BifangKeyEntries *e, const BfPkKey *key, uint64 members,
+							  int64 ledger_id, int64 first_entry, CommandId cid)
+{
+	Assert(members != 0 && bifang_key_entries_can_share(e));
+	return put_stored(e, &(Stored){{ledger_id, first_entry}, bf_pk_group_end(key), members}, cid);
 }
 
 /* The delete gets the next command's id, because a command cannot delete what it has inserted. The
@@ -170,7 +271,19 @@ void
 bifang_key_entries_remove(BifangKeyEntries *e, ItemPointer tid)
 {
 	Assert(e->inserter != NULL);
-	(void) bifang_heap_delete(e->rel, tid, GetCurrentCommandId(true) + 1, false);
+	if (ItemPointerIsValid(tid))
+		(void) bifang_heap_delete(e->rel, tid, GetCurrentCommandId(true) + 1, false);
+}
+
+static bool
+is_covered(const Stored *s, const BfCoverage *covered)
+{
+	const BfRangeSet *entries = bf_coverage_of(covered, s->entry.ledger_id);
+
+	for (int i = 0; i < Max(pg_popcount64(s->members), 1); i++)
+		if (!bf_rangeset_contains(entries, s->entry.entry + i))
+			return false;
+	return true;
 }
 
 void
@@ -179,18 +292,13 @@ bifang_key_entries_prune(int64 table_id, const BfCoverage *covered, Snapshot sna
 	BifangKeyEntries *e = bifang_key_entries_open(table_id, true);
 	ScanKeyData key;
 	BifangRows rows;
-	HeapTuple tuple;
+	Stored s;
 
 	bifang_rows_key_int8(&key, ENTRY_TABLE, table_id);
 	rows = bifang_rows_begin_on(e->rel, e->by_key, snap, 1, &key);
-	while ((tuple = bifang_rows_next(&rows)) != NULL)
-	{
-		BifangKeyEntry entry = entry_of(e, tuple);
-
-		if (covered == NULL ||
-			bf_rangeset_contains(bf_coverage_of(covered, entry.ledger_id), entry.entry))
-			bifang_key_entries_remove(e, &entry.tid);
-	}
+	while (next_stored(e, &rows, &s))
+		if (covered == NULL || is_covered(&s, covered))
+			bifang_key_entries_remove(e, &s.entry.tid);
 	bifang_rows_end(&rows);
 	bifang_key_entries_close(e);
 }

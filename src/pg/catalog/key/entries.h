@@ -4,6 +4,10 @@
  * bifang.key_entry has a row for each row of a ledger, written by the same command. It is what a
  * second writer of the key waits for. It may go once its row is deleted or has moved to Parquet.
  *
+ * Consecutive rows of a ledger whose keys ascend within one group (read/key_index/group.h) can
+ * share an entry. Its key is the group's last, `members` is the set of the rows' keys, and `entry`
+ * is the first row's. A shared entry stays until all its rows have moved to Parquet.
+ *
  * bifang.key_index has a row for a table whose entries are complete. Dumps contain neither table.
  */
 #ifndef BIFANG_PG_CATALOG_KEY_ENTRIES_H
@@ -25,7 +29,7 @@ typedef struct BifangKeyEntry
 {
 	int64 ledger_id;
 	int64 entry;
-	ItemPointerData tid;
+	ItemPointerData tid; /* invalid if other keys share the entry */
 	TransactionId xmin;
 	CommandId cmin;		   /* the inserting command, if of this transaction; else invalid */
 	TransactionId running; /* another transaction that is still inserting the entry, if any */
@@ -37,17 +41,29 @@ typedef struct BifangKeyEntries BifangKeyEntries;
 
 extern BifangKeyEntries *bifang_key_entries_open(int64 table_id, bool writes);
 extern void bifang_key_entries_close(BifangKeyEntries *e);
-/* Returns a key's index entries (BifangKeyEntry *). A NULL snapshot also finds uncommitted ones. */
-extern List *bifang_key_entries_find(BifangKeyEntries *e, const BfPkKey *key, Snapshot snap);
 /*
- * Advances *key to the first key at or above it with an entry that `snap` sees and `except` does
- * not. `except` may be NULL. Returns false if there is no such key.
+ * Returns a key's index entries (BifangKeyEntry *) that `snap` sees and `except` does not. A NULL
+ * `snap` also finds uncommitted ones, and `except` may be NULL.
+ */
+extern List *
+bifang_key_entries_find(BifangKeyEntries *e, const BfPkKey *key, Snapshot snap, Snapshot except);
+/* Returns the keys of a group, from `key` on, that have an entry, committed or not. */
+extern uint64 bifang_key_entries_of_group(BifangKeyEntries *e, const BfPkKey *key);
+/*
+ * Advances *key to the next group with an entry that `snap` sees and `except` does not, unless its
+ * own group has one. `except` may be NULL. Returns false if there is no such entry from *key on.
  */
 extern bool
 bifang_key_entries_next(BifangKeyEntries *e, BfPkKey *key, Snapshot snap, Snapshot except);
 extern ItemPointerData bifang_key_entries_put(BifangKeyEntries *e, const BfPkKey *key,
 											  int64 ledger_id, int64 entry, CommandId cid);
-/* Deletes a key's index entry, unless another transaction is deleting it or has done so. */
+/* False until the extension is updated from 0.6, whose library may still read the entries. */
+extern bool bifang_key_entries_can_share(const BifangKeyEntries *e);
+/* Adds one entry for `members`, which are keys of the group of `key`. */
+extern ItemPointerData
+bifang_key_entries_put_shared(BifangKeyEntries *e, const BfPkKey *key, uint64 members,
+							  int64 ledger_id, int64 first_entry, CommandId cid);
+/* Deletes an index entry, unless `tid` is invalid, or the entry is being deleted or has been. */
 extern void bifang_key_entries_remove(BifangKeyEntries *e, ItemPointer tid);
 /* Deletes the visible index entries of the log rows in `covered`, or of all rows if it is NULL. */
 extern void bifang_key_entries_prune(int64 table_id, const BfCoverage *covered, Snapshot snap);

@@ -11,6 +11,7 @@
 
 #include "base/map.h"
 #include "read/key_index/block.h"
+#include "read/key_index/group.h"
 #include "pg/catalog/key/key.h"
 #include "pg/catalog/log/ledgers.h"
 #include "pg/dml/change/fetch.h"
@@ -155,6 +156,23 @@ typedef struct BifangBuffered
 	bool replaces[BF_BATCH_ROWS];
 } BifangBuffered;
 
+/* Consecutive new rows whose keys ascend within one group, and that are to share an index entry. */
+typedef struct BifangNeighbours
+{
+	BfPkKey last;	  /* the key of the statement's last row */
+	uint64 unused;	  /* keys above it in its group that may join */
+	bool is_searched; /* `unused` is known */
+	int32 n;
+	BfPkKey first;
+	uint64 members;
+	int64 ledger_id; /* BIFANG_KEY_UNPLACED if the table has partitions */
+	int64 first_entry;
+	struct Claim *claims[BF_PK_GROUP_KEYS]; /* of the rows, if the table has partitions */
+	Datum *values;		  /* the key's columns of each row, for an error message */
+	MemoryContext cxt;	  /* has `values`; NULL before the first neighbour */
+	TransactionId placer; /* the subtransaction that has made the entries */
+} BifangNeighbours;
+
 typedef struct BifangGuard
 {
 	BifangKeyGuard guard;
@@ -187,6 +205,7 @@ typedef struct BifangGuard
 	BifangKeyPlace fetched; /* position of the row in do_update's old-row slot; source 0: none */
 
 	BifangBuffered buffered;
+	BifangNeighbours neighbours;
 } BifangGuard;
 
 /*

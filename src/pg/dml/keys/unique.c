@@ -16,6 +16,12 @@
  * that place is known beforehand. With partitions the buffer is regrouped when it is written out,
  * so the key is first claimed by an entry without a place, which is replaced then.
  *
+ * A plain INSERT or COPY often brings keys that follow each other. One search then tells which keys
+ * of their group are unused, and rows with such keys are admitted without an entry. These
+ * neighbours get one entry together, under the lock of the group, before any other row is admitted
+ * and before the buffer is written out. If another transaction has used one of the keys meanwhile,
+ * or holds the lock, each is searched by itself.
+ *
  * Removed entries stay in the B-tree while their transaction runs, and a search passes them all. So
  * a statement remembers the newest entry of each key that it repeats.
  */
@@ -26,7 +32,9 @@
 #include "executor/executor.h"
 #include "executor/instrument.h"
 #include "miscadmin.h"
+#include "port/pg_bitutils.h"
 #include "storage/lmgr.h"
+#include "utils/datum.h"
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
@@ -42,6 +50,9 @@
 #include "pg/table/write/choices.h"
 #include "pg/table/ledger/locks.h"
 
+/* Keys that are further apart than this leave too few rows to share an entry. */
+#define NEIGHBOUR_DISTANCE_MAX 8
+
 /* A buffered row of a table with partitions. */
 typedef struct Claim
 {
@@ -53,6 +64,8 @@ typedef struct Claim
 } Claim;
 
 typedef BifangGuard Guard;
+
+static void enter_neighbours(Guard *u);
 
 /* ---- the first row ---- */
 
@@ -126,6 +139,30 @@ bifang_guard_key(Guard *u, const TupleTableSlot *slot, BfPkKey *out)
 	return InvalidAttrNumber;
 }
 
+/* ---- locks ---- */
+
+static uint32
+hash_of_group(const BfPkKey *key)
+{
+	const BfPkKey end = bf_pk_group_end(key);
+
+	return hash_bytes(end.bytes, end.len);
+}
+
+static void
+latch(const BifangKeyIndex *x, const BfPkKey *key)
+{
+	bifang_latch_key(x->key.table_id, hash_of_group(key), hash_bytes(key->bytes, key->len));
+}
+
+void
+bifang_keys_unlatch(const BifangKeyIndex *x, const BfPkKey *key, TransactionId running)
+{
+	bifang_unlatch_key(x->key.table_id, hash_of_group(key), hash_bytes(key->bytes, key->len));
+	if (TransactionIdIsValid(running))
+		XactLockTableWait(running, NULL, NULL, XLTW_None);
+}
+
 /* ---- buffered rows ---- */
 
 static BifangKeyEntry *
@@ -160,26 +197,64 @@ put_entry(Guard *u, const BfPkKey *key, int64 ledger_id, int64 entry, bool repea
 	return tid;
 }
 
-static void
-place_claims(Guard *u, const List *claims)
+/* Returns how many claims from the i-th on share an entry, and have got consecutive places. */
+static int
+count_together(const List *claims, int i, uint64 *members)
 {
-	bifang_foreach (Claim, c, claims)
+	const Claim *first = list_nth(claims, i);
+	int n = 0;
+
+	for (*members = 0; i + n < list_length(claims); n++)
 	{
-		if (TransactionIdIsCurrentTransactionId(c->placer))
-			continue;
-		c->placer = GetCurrentTransactionId();
-		(void) put_entry(u, &c->key, c->ledger_id, c->entry, false);
-		bifang_key_entries_remove(u->index->entries, &c->tid);
+		Claim *c = list_nth(claims, i + n);
+
+		if (!ItemPointerEquals(&c->tid, (ItemPointer) &first->tid) || c->placer != first->placer ||
+			c->ledger_id != first->ledger_id || c->entry != first->entry + n)
+			break;
+		*members |= bf_pk_group_bit(&c->key);
 	}
+	return n;
 }
 
-/* The subtransaction that has placed the keys may have been rolled back. */
+/* The lock keeps a search from missing both entries: the new one because it has read the B-tree too
+ * early, and the old one because this transaction has committed since. */
 static void
-place_again(BifangKeyGuard *guard)
+replace_claim(Guard *u, Claim *c, uint64 members)
 {
-	Guard *u = (Guard *) guard;
+	if (members == bf_pk_group_bit(&c->key))
+	{
+		latch(u->index, &c->key);
+		(void) put_entry(u, &c->key, c->ledger_id, c->entry, false);
+		bifang_keys_unlatch(u->index, &c->key, InvalidTransactionId);
+	}
+	else
+	{
+		(void) bifang_latch_key_group(u->key.table_id, hash_of_group(&c->key), true);
+		(void) bifang_key_entries_put_shared(u->index->entries, &c->key, members, c->ledger_id,
+											 c->entry, u->deleter.cid);
+		bifang_unlatch_key_group(u->key.table_id, hash_of_group(&c->key));
+	}
+	bifang_key_entries_remove(u->index->entries, &c->tid);
+}
 
-	place_claims(u, u->buffered.placed);
+/* The subtransaction that has placed the keys before may have been rolled back. */
+static void
+place_claims(Guard *u)
+{
+	const List *claims = u->buffered.placed;
+
+	for (int i = 0, n; i < list_length(claims); i += n)
+	{
+		Claim *c = list_nth(claims, i);
+		uint64 members;
+
+		n = count_together(claims, i, &members);
+		if (TransactionIdIsCurrentTransactionId(c->placer))
+			continue;
+		replace_claim(u, c, members);
+		for (int k = 0; k < n; k++)
+			((Claim *) list_nth(claims, i + k))->placer = GetCurrentTransactionId();
+	}
 	if (GetCurrentSubTransactionId() != u->subid)
 		return;
 	list_free_deep(u->buffered.placed);
@@ -208,7 +283,29 @@ note_written(BifangKeyGuard *guard, int64 ledger_id, int64 first, const int32 *o
 	u->buffered.claims = NIL;
 	u->buffered.n = 0;
 	MemoryContextSwitchTo(caller);
-	place_again(guard);
+	place_claims(u);
+}
+
+/* Counts the row as buffered, and gets its place. Returns its claim if that is not known yet. */
+static Claim *
+buffer_row(Guard *u, const BfPkKey *key, bool replaces, int64 *ledger_id, int64 *entry)
+{
+	Claim *c = NULL;
+
+	if (bifang_modify_next_place(u->modify, ledger_id, entry))
+		u->buffered.first_entry = *entry - u->buffered.n;
+	else
+	{
+		MemoryContext caller = MemoryContextSwitchTo(u->deleter.cxt);
+
+		c = BIFANG_NEW(Claim, .key = *key);
+		u->buffered.claims = lappend(u->buffered.claims, c);
+		MemoryContextSwitchTo(caller);
+		*ledger_id = BIFANG_KEY_UNPLACED;
+		*entry = 0;
+	}
+	u->buffered.replaces[u->buffered.n++] = replaces;
+	return c;
 }
 
 static void
@@ -216,23 +313,11 @@ make_entry(Guard *u, const BfPkKey *key, bool replaces)
 {
 	int64 ledger_id;
 	int64 entry;
-	MemoryContext caller;
-	Claim *c;
+	Claim *c = buffer_row(u, key, replaces, &ledger_id, &entry);
+	const ItemPointerData tid = put_entry(u, key, ledger_id, entry, u->repeats);
 
-	if (bifang_modify_next_place(u->modify, &ledger_id, &entry))
-	{
-		(void) put_entry(u, key, ledger_id, entry, u->repeats);
-		u->buffered.first_entry = entry - u->buffered.n;
-		u->buffered.replaces[u->buffered.n++] = replaces;
-		return;
-	}
-	caller = MemoryContextSwitchTo(u->deleter.cxt);
-	c = palloc0(sizeof *c);
-	c->key = *key;
-	u->buffered.claims = lappend(u->buffered.claims, c);
-	MemoryContextSwitchTo(caller);
-	c->tid = put_entry(u, key, BIFANG_KEY_UNPLACED, 0, u->repeats);
-	u->buffered.replaces[u->buffered.n++] = replaces;
+	if (c != NULL)
+		c->tid = tid;
 }
 
 /* ---- searching ---- */
@@ -249,14 +334,6 @@ places_of(BifangKeyIndex *x, const BfPkKey *key, BifangKeyEntry *e)
 								 .file = -1, .entry = e, .fate = BIFANG_ROW_THERE));
 }
 
-void
-bifang_keys_unlatch(const BifangKeyIndex *x, const BfPkKey *key, TransactionId running)
-{
-	bifang_unlatch_key(x->key.table_id, hash_bytes(key->bytes, key->len));
-	if (TransactionIdIsValid(running))
-		XactLockTableWait(running, NULL, NULL, XLTW_None);
-}
-
 List *
 bifang_keys_latch(BifangKeyIndex *x, const BfPkKey *key, BifangKeyEntry *newest)
 {
@@ -266,7 +343,7 @@ bifang_keys_latch(BifangKeyIndex *x, const BfPkKey *key, BifangKeyEntry *newest)
 		List *places;
 
 		CHECK_FOR_INTERRUPTS();
-		bifang_latch_key(x->key.table_id, hash_bytes(key->bytes, key->len));
+		latch(x, key);
 		places = places_of(x, key, newest);
 		bifang_foreach (const BifangKeyPlace, p, places)
 			if (TransactionIdIsValid(p->running))
@@ -592,7 +669,9 @@ begin_row(Guard *u)
 	u->repeats = u->action == BF_CONFLICT_UPDATE &&
 				 (u->unbound != NULL || u->rri->ri_WithCheckOptions != NIL) &&
 				 !bifang_modify_writes_alone(u->modify, true);
-	place_again(&u->guard);
+	if (TransactionIdIsValid(u->neighbours.placer))
+		enter_neighbours(u);
+	place_claims(u);
 	bifang_deleter_record(&u->deleter);
 	return caller;
 }
@@ -620,13 +699,164 @@ refuse_duplicate(const Guard *u, const TupleTableSlot *slot)
 	bifang_keys_refuse_duplicate(u->rri, u->to, &u->key, slot);
 }
 
+/* ---- neighbours ---- */
+
+static void
+refuse_neighbour(const Guard *u, int32 i)
+{
+	TupleTableSlot *slot =
+		MakeSingleTupleTableSlot(RelationGetDescr(u->rri->ri_RelationDesc), &TTSOpsVirtual);
+
+	for (int32 k = 0; k < u->key.is.n; k++)
+		slot->tts_values[list_nth_int(u->guard.columns, k) - 1] =
+			u->neighbours.values[i * u->key.is.n + k];
+	refuse_duplicate(u, slot);
+}
+
+static void
+note_entry(const BifangNeighbours *g, int32 i, ItemPointerData tid)
+{
+	if (g->ledger_id == BIFANG_KEY_UNPLACED)
+		g->claims[i]->tid = tid;
+}
+
+static bool
+enter_together(Guard *u)
+{
+	const BifangNeighbours *g = &u->neighbours;
+	bool are_unused;
+
+	if (g->n == 1 || !bifang_latch_key_group(u->key.table_id, hash_of_group(&g->first), false))
+		return false;
+	are_unused = (g->members & ~bifang_key_index_unused(u->index, &g->first)) == 0;
+	if (are_unused)
+	{
+		const ItemPointerData tid = bifang_key_entries_put_shared(
+			u->index->entries, &g->first, g->members, g->ledger_id, g->first_entry, u->deleter.cid);
+
+		for (int32 i = 0; i < g->n; i++)
+			note_entry(g, i, tid);
+	}
+	bifang_unlatch_key_group(u->key.table_id, hash_of_group(&g->first));
+	return are_unused;
+}
+
+static void
+enter_each(Guard *u)
+{
+	const BifangNeighbours *g = &u->neighbours;
+	uint64 left = g->members;
+
+	for (int32 i = 0; i < g->n; i++, left &= left - 1)
+	{
+		const BfPkKey key = bf_pk_group_key(&g->first, pg_rightmost_one_pos64(left));
+		const bool exists = latch_and_search(u, &key) != NIL;
+
+		if (!exists)
+			note_entry(g, i, put_entry(u, &key, g->ledger_id, g->first_entry + i, false));
+		bifang_keys_unlatch(u->index, &key, InvalidTransactionId);
+		if (exists)
+			refuse_neighbour(u, i);
+	}
+}
+
+/* A function that reads the table gets here in its own subtransaction, which may be rolled back. So
+ * the neighbours are forgotten only in the statement's. */
+static void
+enter_neighbours(Guard *u)
+{
+	BifangNeighbours *g = &u->neighbours;
+
+	if (g->n == 0)
+		return;
+	if (!TransactionIdIsCurrentTransactionId(g->placer))
+	{
+		MemoryContext caller = MemoryContextSwitchTo(g->cxt);
+
+		g->placer = GetCurrentTransactionId();
+		if (!enter_together(u))
+			enter_each(u);
+		MemoryContextSwitchTo(caller);
+	}
+	if (GetCurrentSubTransactionId() != u->subid)
+		return;
+	MemoryContextReset(g->cxt);
+	g->placer = InvalidTransactionId;
+	g->members = 0;
+	g->n = 0;
+	g->is_searched = false;
+}
+
+static bool
+may_be_neighbour(Guard *u, const BfPkKey *key)
+{
+	BifangNeighbours *g = &u->neighbours;
+	int distance;
+
+	if (!u->guard.only_refuses || !bf_pk_share_group(&g->last, key) ||
+		bf_pk_compare(&g->last, key) >= 0)
+	{
+		g->is_searched = false;
+		return false;
+	}
+	distance = bf_pk_group_number(key) - bf_pk_group_number(&g->last);
+	if (distance > NEIGHBOUR_DISTANCE_MAX || GetCurrentSubTransactionId() != u->subid ||
+		!bifang_modify_writes_alone(u->modify, false) ||
+		!bifang_key_entries_can_share(u->index->entries))
+		return false;
+	if (!g->is_searched)
+		g->unused = bifang_key_index_unused(u->index, key);
+	g->is_searched = true;
+	return (g->unused & bf_pk_group_bit(key)) != 0;
+}
+
+/* The neighbours before this one are in the buffer, and so just before it in the ledger. */
+static void
+add_neighbour(Guard *u, const BfPkKey *key, const TupleTableSlot *slot)
+{
+	BifangNeighbours *g = &u->neighbours;
+	int64 ledger_id;
+	int64 entry;
+	Claim *claim = buffer_row(u, key, false, &ledger_id, &entry);
+	MemoryContext caller;
+
+	if (g->cxt == NULL)
+		g->cxt = AllocSetContextCreate(u->deleter.cxt, "bifang neighbours", ALLOCSET_DEFAULT_SIZES);
+	caller = MemoryContextSwitchTo(g->cxt);
+	if (g->n == 0)
+	{
+		g->values = palloc(sizeof *g->values * BF_PK_GROUP_KEYS * (Size) u->key.is.n);
+		g->first = *key;
+		g->ledger_id = ledger_id;
+		g->first_entry = entry;
+	}
+	Assert(claim != NULL || (ledger_id == g->ledger_id && entry == g->first_entry + g->n));
+	for (int32 k = 0; k < u->key.is.n; k++)
+	{
+		const int at = list_nth_int(u->guard.columns, k) - 1;
+		const FormData_pg_attribute *a = TupleDescAttr(slot->tts_tupleDescriptor, at);
+
+		g->values[g->n * u->key.is.n + k] = datumCopy(slot->tts_values[at], a->attbyval, a->attlen);
+	}
+	g->claims[g->n++] = claim;
+	g->members |= bf_pk_group_bit(key);
+	MemoryContextSwitchTo(caller);
+}
+
+/* Also makes the entries of the neighbours, who have none yet. */
+static void
+place_again(BifangKeyGuard *guard)
+{
+	enter_neighbours((Guard *) guard);
+	place_claims((Guard *) guard);
+}
+
+/* ---- a row ---- */
+
 /* The new version of DO UPDATE may have another key, and is admitted like that of an UPDATE. */
 static TupleTableSlot *
-admit(BifangKeyGuard *guard, TupleTableSlot *slot)
+admit_alone(Guard *u, BfPkKey key, TupleTableSlot *slot)
 {
-	Guard *u = (Guard *) guard;
-	MemoryContext caller = begin_row(u);
-	BfPkKey key = needed_key(u, slot);
 	bool replaces = false;
 	List *rows = NIL;
 
@@ -648,8 +878,26 @@ admit(BifangKeyGuard *guard, TupleTableSlot *slot)
 	bifang_guard_check_found(u, rows);
 	if (slot != NULL && u->do_update != NULL)
 		slot = bifang_do_update_done(u->do_update, slot, replaces);
-	MemoryContextSwitchTo(caller);
 	return rows == NIL ? slot : NULL;
+}
+
+static TupleTableSlot *
+admit(BifangKeyGuard *guard, TupleTableSlot *slot)
+{
+	Guard *u = (Guard *) guard;
+	MemoryContext caller = begin_row(u);
+	const BfPkKey key = needed_key(u, slot);
+
+	if (may_be_neighbour(u, &key))
+		add_neighbour(u, &key, slot);
+	else
+	{
+		enter_neighbours(u);
+		slot = admit_alone(u, key, slot);
+	}
+	u->neighbours.last = key;
+	MemoryContextSwitchTo(caller);
+	return slot;
 }
 
 bool
@@ -660,6 +908,7 @@ bifang_keys_delete(BifangKeyGuard *guard, TupleTableSlot *slot)
 	bool found = false;
 	BfPkKey key = {0};
 
+	enter_neighbours(u);
 	if (bifang_guard_key(u, slot, &key) == InvalidAttrNumber)
 	{
 		found = take_rows(u, &key, NULL);

@@ -7,6 +7,7 @@
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
+#include "read/key_index/group.h"
 #include "pg/catalog/log/ledgers.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/scan/read/taken.h"
@@ -414,15 +415,52 @@ bifang_key_index_find(BifangKeyIndex *x, const BfPkKey *key)
 	List *places = NIL;
 
 	bifang_foreach (BifangKeyEntry, e,
-					bifang_key_entries_find(x->entries, key, x->writes ? NULL : x->snap))
-		places = add_place(x, places,
-						   (BifangKeyPlace){.source.key = e->ledger_id,
-											.row = e->entry,
-											.file = -1,
-											.entry = e,
-											.running = e->running});
+					bifang_key_entries_find(x->entries, key, x->writes ? NULL : x->snap, NULL))
+		/* A shared entry outlives the loss of some of its rows. */
+		if (!x->writes || ItemPointerIsValid(&e->tid) || !is_lost(e->ledger_id, e->entry))
+			places = add_place(x, places,
+							   (BifangKeyPlace){.source.key = e->ledger_id,
+												.row = e->entry,
+												.file = -1,
+												.entry = e,
+												.running = e->running});
 	for (int32 i = 0; i < x->cover->n_runs; i++)
 		if (x->cover->runs[i].n_live_files > 0)
 			places = add_of_run(x, places, &x->cover->runs[i], key);
 	return add_of_loads(x, places, key);
+}
+
+/* ---- a group of keys ---- */
+
+static uint64
+keys_of_run(BifangKeyIndex *x, const BifangKeyRun *run, const BfPkKey *key, Snapshot snap)
+{
+	const BfPkKey end = bf_pk_group_end(key);
+	BifangRunReader r;
+	uint64 found = 0;
+	bool more;
+
+	bifang_run_begin(&r, &x->blocks, run, key, snap);
+	while ((more = bifang_run_next(&r)) && bf_pk_compare(&r.block.item.key, &end) <= 0)
+		if (bf_pk_share_group(&r.block.item.key, key))
+			found |= bf_pk_group_bit(&r.block.item.key);
+	bifang_run_end(&r);
+	/* A fence has stopped the reader within the group. */
+	return !more && r.end != NULL ? PG_UINT64_MAX : found;
+}
+
+uint64
+bifang_key_index_unused(BifangKeyIndex *x, const BfPkKey *key)
+{
+	uint64 used = (bf_pk_group_bit(key) - 1) | bifang_key_entries_of_group(x->entries, key);
+	SnapshotData dirty;
+
+	Assert(x->writes);
+	for (const BifangIndexedRun *r = x->cover->runs; r < x->cover->runs + x->cover->n_runs; r++)
+		if (r->n_live_files > 0 || r->in_log)
+			used |= keys_of_run(x, &r->run, key, x->snap);
+	InitDirtySnapshot(dirty);
+	bifang_foreach (const BifangKeyRun, run, bifang_key_index_late_runs(x))
+		used |= keys_of_run(x, run, key, &dirty);
+	return ~used;
 }

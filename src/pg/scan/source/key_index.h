@@ -101,6 +101,11 @@ extern void bifang_key_index_end(BifangKeyIndex *x);
  * may come twice, and its ledger may be BIFANG_KEY_UNPLACED.
  */
 extern List *bifang_key_index_find(BifangKeyIndex *x, const BfPkKey *key);
+/*
+ * For a writer: returns keys of the group (read/key_index/group.h), from `key` on, that were never
+ * stored and that no transaction is storing. It may leave some out.
+ */
+extern uint64 bifang_key_index_unused(BifangKeyIndex *x, const BfPkKey *key);
 /* True if the ledger's entry is a live row of the table. */
 extern bool bifang_key_index_has_entry(const BifangKeyIndex *x, int64 ledger_id, int64 entry);
 /* True if the primary key index has the keys of the data file. */

@@ -168,7 +168,8 @@ add_of_entries(BifangKeyWalk *w, const BfPkKey *key)
 												 w->is_late ? x->snap : NULL);
 	}
 	if (w->has_entries && bf_pk_compare(&w->next_entry, key) == 0)
-		entries = bifang_key_entries_find(x->entries, key, w->is_late ? NULL : x->snap);
+		entries = bifang_key_entries_find(x->entries, key, w->is_late ? NULL : x->snap,
+										  w->is_late ? x->snap : NULL);
 	MemoryContextSwitchTo(caller);
 	bifang_foreach (BifangKeyEntry, e, entries)
 		places = add_place(

@@ -31,12 +31,15 @@
 #define LOCK_ALL_ROWS 0xBF20
 #define LOCK_STATEMENT 0xBF13
 #define LOCK_KEY 0xBF14
-#define LOCK_ALL_KEYS 0xBF21
+#define LOCK_KEY_GROUPS 0xBF21
 #define LOCK_KEY_SETS 0xBF22
 #define LOCK_KEY_INDEX 0xBF15
 #define LOCK_STAGING 0xBF16
 #define LOCK_FEEDS 0xBF17
 #define LOCK_FEED_FOLLOWER 0xBF18
+
+/* The groups of a table's keys share this many locks. */
+#define KEY_GROUP_LOCKS 16
 
 static const LOCKMODE table_modes[] = {[BIFANG_TABLE_WRITE] = RowExclusiveLock,
 									   [BIFANG_TABLE_MAINTAIN] = ShareUpdateExclusiveLock,
@@ -366,25 +369,46 @@ bifang_unlatch_all_rows(int64 table_id)
 	release(pair_tag(0, table_id, LOCK_ALL_ROWS), ExclusiveLock);
 }
 
-void
-bifang_latch_key(int64 table_id, uint32 hash)
+static LOCKTAG
+key_group_tag(int64 table_id, uint32 group)
 {
-	acquire(pair_tag(0, table_id, LOCK_ALL_KEYS), RowExclusiveLock);
+	return pair_tag(group % KEY_GROUP_LOCKS, table_id, LOCK_KEY_GROUPS);
+}
+
+void
+bifang_latch_key(int64 table_id, uint32 group, uint32 hash)
+{
+	acquire(key_group_tag(table_id, group), RowExclusiveLock);
 	acquire(pair_tag(hash, table_id, LOCK_KEY), ExclusiveLock);
 }
 
 void
-bifang_unlatch_key(int64 table_id, uint32 hash)
+bifang_unlatch_key(int64 table_id, uint32 group, uint32 hash)
 {
 	release(pair_tag(hash, table_id, LOCK_KEY), ExclusiveLock);
-	release(pair_tag(0, table_id, LOCK_ALL_KEYS), RowExclusiveLock);
+	release(key_group_tag(table_id, group), RowExclusiveLock);
+}
+
+bool
+bifang_latch_key_group(int64 table_id, uint32 group, bool wait)
+{
+	return try_acquire(key_group_tag(table_id, group), ExclusiveLock, wait);
+}
+
+void
+bifang_unlatch_key_group(int64 table_id, uint32 group)
+{
+	release(key_group_tag(table_id, group), ExclusiveLock);
 }
 
 void
 bifang_await_key_latches(int64 table_id)
 {
-	acquire(pair_tag(0, table_id, LOCK_ALL_KEYS), ShareLock);
-	release(pair_tag(0, table_id, LOCK_ALL_KEYS), ShareLock);
+	for (uint32 group = 0; group < KEY_GROUP_LOCKS; group++)
+	{
+		acquire(key_group_tag(table_id, group), ShareLock);
+		release(key_group_tag(table_id, group), ShareLock);
+	}
 }
 
 void

@@ -96,10 +96,14 @@ extern void bifang_unlatch_row(int64 table_id, int64 source, int64 row);
 /* The same for a batch of rows or a file (0xBF20). */
 extern void bifang_latch_all_rows(int64 table_id);
 extern void bifang_unlatch_all_rows(int64 table_id);
-/* From searching a primary key until its entry is made (0xBF14). */
-extern void bifang_latch_key(int64 table_id, uint32 hash);
-extern void bifang_unlatch_key(int64 table_id, uint32 hash);
-/* Waits until the searches that are under way have made their entries (0xBF21). */
+/* From searching a primary key until its entry is made (0xBF14). `group` is the hash of its group.
+ */
+extern void bifang_latch_key(int64 table_id, uint32 group, uint32 hash);
+extern void bifang_unlatch_key(int64 table_id, uint32 group, uint32 hash);
+/* The same for all keys of a group, and of some other groups (0xBF21). */
+extern bool bifang_latch_key_group(int64 table_id, uint32 group, bool wait);
+extern void bifang_unlatch_key_group(int64 table_id, uint32 group);
+/* Waits until the searches that are under way have made their entries. */
 extern void bifang_await_key_latches(int64 table_id);
 /* While a large upsert claims its keys, so that two of them do not both give way (0xBF22). */
 extern void bifang_latch_key_set(int64 table_id, bool take);

@@ -218,12 +218,8 @@ void
 bifang_modify_place_keys(int64 table_id)
 {
 	for (BifangModify *m = NULL; (m = bifang_next_write(m)) != NULL;)
-	{
-		if (m->guard == NULL || m->to->target.table_id != table_id)
-			continue;
-		bifang_modify_write_out(m);
-		m->guard->place_again(m->guard);
-	}
+		if (m->guard != NULL && m->to->target.table_id == table_id)
+			bifang_modify_write_out(m);
 }
 
 /* Returns the row that was added. NULL: its key exists, and the row is skipped. */

@@ -96,6 +96,9 @@ bifang_modify_write_out(BifangModify *m)
 	Appending a = {.m = m};
 	BifangBuffer *b = m->buffer;
 
+	/* This may raise, and a function may catch that. So no row has left the buffer yet. */
+	if (m->guard != NULL)
+		m->guard->place_again(m->guard);
 	if (b == NULL || b->batch->n_rows == 0)
 		return;
 	Assert(m->linked && m->writer != NULL);
