@@ -486,6 +486,15 @@ ALTER TABLE bifang.key_entry ADD members bigint;
 COMMENT ON COLUMN bifang.key_entry.members IS
 	'If consecutive rows share the entry: a bit for each of their keys, among the 64 keys that end with this one.';
 
+-- Packed changes ----------------------------------------------------------------------------------
+
+ALTER TABLE bifang.change ADD earlier bytea, SET (toast_tuple_target = 8160);
+ALTER TABLE bifang.change ALTER earlier SET STORAGE PLAIN, ALTER earlier SET STATISTICS 0;
+COMMENT ON TABLE bifang.change IS
+	'One change for each file or ledger that a DELETE, UPDATE or TRUNCATE changed. It stays until the snapshot that published it expires.';
+COMMENT ON COLUMN bifang.change.earlier IS
+	'The preceding changes of the lane that were published together with this one, packed. They have no rows of their own.';
+
 -- The end -----------------------------------------------------------------------------------------
 
 -- This comes last, because it needs every table of the new version.

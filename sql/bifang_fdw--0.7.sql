@@ -296,11 +296,15 @@ CREATE TABLE bifang.change (
 	kind "char" NOT NULL,
 	file bytea,
 	detail bytea,
+	earlier bytea,
 	PRIMARY KEY (table_id, lane, change_id)
-) USING heap;
+) USING heap WITH (toast_tuple_target = 8160);
+ALTER TABLE bifang.change ALTER earlier SET STORAGE PLAIN, ALTER earlier SET STATISTICS 0;
 CREATE INDEX change_sequence_idx ON bifang.change (table_id, sequence_number);
 COMMENT ON TABLE bifang.change IS
-	'One row for each file or ledger that a DELETE, UPDATE or TRUNCATE changed. It stays until the snapshot that published it expires.';
+	'One change for each file or ledger that a DELETE, UPDATE or TRUNCATE changed. It stays until the snapshot that published it expires.';
+COMMENT ON COLUMN bifang.change.earlier IS
+	'The preceding changes of the lane that were published together with this one, packed. They have no rows of their own.';
 COMMENT ON COLUMN bifang.change.lane IS
 	'The writer slot. One transaction uses it at a time, so its changes become visible in id order.';
 COMMENT ON COLUMN bifang.change.sequence_number IS

@@ -3,26 +3,36 @@
  */
 #include "pg/catalog/changes/changes.h"
 
+#include "access/detoast.h"
 #include "access/table.h"
 #include "access/xact.h"
 #include "common/hashfn.h"
 #include "storage/procarray.h"
+#include "utils/builtins.h"
 #include "utils/hsearch.h"
 #include "utils/snapmgr.h"
 #include "utils/lsyscache.h"
 #include "utils/timestamp.h"
 
+#include "scan/change_pack.h"
+#include "pg/catalog/changes/row_digests.h"
 #include "pg/catalog/rows/conflicts.h"
 #include "pg/catalog/rows/mapper.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
 #include "pg/server/lists.h"
 
 enum
 {
-	CHANGE_ID = 3,
 	CHANGE_SEQUENCE = 9,
 	CHANGE_SNAPSHOT,
-	CHANGE_DETAIL = 14
+	CHANGE_DETAIL = 14,
+	CHANGE_EARLIER
 };
+
+/* No packed change has an id that is further below that of its row. This bounds the search for it.
+ */
+#define PACK_IDS_MAX 4096
 
 #define AT(member) BIFANG_MEMBER(BifangChange, member)
 static const Size columns[] = {AT(table_id),
@@ -38,8 +48,10 @@ static const Size columns[] = {AT(table_id),
 							   AT(made_at),
 							   AT(kind),
 							   AT(source.file) | BIFANG_AS_TEXT,
-							   AT(detail) | BIFANG_AS_VIEW};
-static const BifangFields fields = BIFANG_FIELDS("change", BifangChange, BIFANG_NO_MEMBER, columns);
+							   AT(detail) | BIFANG_AS_VIEW,
+							   BIFANG_NO_MEMBER};
+static const BifangFields fields = {
+	"change", sizeof(BifangChange), BIFANG_NO_MEMBER, lengthof(columns), columns, .n_new = 1};
 
 /* The hash is that of hash partitions, which no release changes. */
 static BifangSource
@@ -61,15 +73,82 @@ bifang_source_of_file(const BfIceTable *t, const char *path)
 
 /* ---- rows ---- */
 
-/* NULL: there are no more. */
-static BifangChange *
-next_change(BifangCursor *rows)
+/* The column `earlier` is missing until the extension is updated from 0.6. */
+static bool
+has_packs(Relation rel)
 {
-	BifangChange *c = bifang_cursor_next(rows, NULL) ? bifang_cursor_row(rows) : NULL;
+	return RelationGetDescr(rel)->natts >= CHANGE_EARLIER;
+}
 
-	if (c != NULL && c->source.file != NULL)
-		c->source = source_named(c->source.file);
-	return c;
+static BfView
+view_of(Datum value)
+{
+	const bytea *bytes = value != 0 ? DatumGetByteaPP(value) : NULL;
+
+	return bytes == NULL
+			   ? (BfView){NULL, 0}
+			   : (BfView){(const uint8_t *) VARDATA_ANY(bytes), (uint32) VARSIZE_ANY_EXHDR(bytes)};
+}
+
+/* Reads the changes of each row: first those of its pack, and then its own. */
+typedef struct Reader
+{
+	BifangCursor rows;
+	BifangChange own; /* of the current row */
+	bool has_own;	  /* `own` is still to come */
+	BfChangeUnpacker pack;
+	BifangChange current; /* a packed one borrows from the row */
+} Reader;
+
+static void
+open_reader(Reader *r, const BifangLookup *lookup)
+{
+	memset(r, 0, sizeof *r);
+	bifang_cursor_open(&r->rows, &fields, lookup);
+}
+
+static bool
+next_row(Reader *r)
+{
+	BfView pack = {NULL, 0};
+
+	r->has_own = bifang_cursor_next(&r->rows, &r->own);
+	if (r->has_own && has_packs(r->rows.rel))
+		pack = view_of(bifang_cursor_value(&r->rows, CHANGE_EARLIER));
+	r->pack =
+		(BfChangeUnpacker){pack.ptr != NULL ? bf_cursor(pack.ptr, pack.len, 0) : (BfCursor){0}};
+	return r->has_own;
+}
+
+static bool
+next_in_row(Reader *r)
+{
+	if (!r->has_own)
+		return false;
+	r->current = r->own;
+	if (r->pack.bytes.pos != r->pack.bytes.end)
+		BIFANG_CALL(bf_change_unpack, &r->pack, &r->current);
+	else
+		r->has_own = false;
+	return true;
+}
+
+static bool
+next_change(Reader *r)
+{
+	return next_in_row(r) || (next_row(r) && next_in_row(r));
+}
+
+/* Returns a palloc'd copy of a change that a reader has, without its detail. */
+static BifangChange *
+keep_change(const Reader *r, const BifangChange *c)
+{
+	BifangChange *copy = bifang_copy_bytes(c, sizeof *c);
+
+	copy->detail = (BfView){NULL, 0};
+	if (c->source.file != NULL)
+		copy->source = source_named(c->id == r->own.id ? c->source.file : pstrdup(c->source.file));
+	return copy;
 }
 
 /* The latest command that has made a change, and its transaction. */
@@ -194,30 +273,39 @@ link_copies(List *changes, List **without)
 		BIFANG_IS(table_id), BIFANG_IS(lane), BIFANG_BETWEEN(low, high) \
 	}
 
+/* Opens a reader of the rows that may have a lane's changes with these ids. */
+static void
+open_lane(Reader *r, int64 table_id, int64 lane, int64 low, int64 high, Snapshot snap)
+{
+	open_reader(r, &(BifangLookup){BY_ID(table_id, lane, low,
+										 Min(high, PG_INT64_MAX - PACK_IDS_MAX) + PACK_IDS_MAX),
+								   snap});
+}
+
 static List *
 read_all(const BifangLookup *lookup, bool reads)
 {
 	List *changes = NIL;
-	BifangCursor rows;
-	BifangChange *c;
+	Reader r;
 
-	bifang_cursor_open(&rows, &fields, lookup);
-	rows.rows.tell_conflicts = reads;
-	while ((c = next_change(&rows)) != NULL)
-		changes = lappend(changes, c);
-	bifang_cursor_close(&rows);
+	open_reader(&r, lookup);
+	r.rows.rows.tell_conflicts = reads;
+	while (next_change(&r))
+		changes = lappend(changes, keep_change(&r, &r.current));
+	bifang_cursor_close(&r.rows);
 	return changes;
 }
 
+/* Returns the own change of the look-up's first row, which is that row's last. */
 static BifangChange *
 read_first(const BifangLookup *lookup)
 {
-	BifangCursor rows;
 	BifangChange *c;
+	Reader r;
 
-	bifang_cursor_open(&rows, &fields, lookup);
-	c = next_change(&rows);
-	bifang_cursor_close(&rows);
+	open_reader(&r, lookup);
+	c = next_row(&r) ? keep_change(&r, &r.own) : NULL;
+	bifang_cursor_close(&r.rows);
 	return c;
 }
 
@@ -261,20 +349,17 @@ bifang_changes_of_snapshot(int64 table_id, int64 snapshot_id, int64 sequence_num
 {
 	int64 found = 0;
 	bool is_past = false;
-	BifangCursor rows;
-	BifangChange *c;
+	Reader r;
 
-	bifang_cursor_open(
-		&rows, &fields,
-		&(BifangLookup){BY_SEQUENCE(table_id, 1, sequence_number + 1), snap, .backward = true});
-	while (!is_past && (c = next_change(&rows)) != NULL)
+	open_reader(
+		&r, &(BifangLookup){BY_SEQUENCE(table_id, 1, sequence_number + 1), snap, .backward = true});
+	while (!is_past && next_change(&r))
 	{
-		if (c->snapshot_id == snapshot_id && c->source.file != NULL)
-			found = c->sequence_number;
-		is_past = found != 0 && c->snapshot_id != snapshot_id;
-		pfree(c);
+		if (r.current.snapshot_id == snapshot_id && r.current.source.file != NULL)
+			found = r.current.sequence_number;
+		is_past = found != 0 && r.current.snapshot_id != snapshot_id;
 	}
-	bifang_cursor_close(&rows);
+	bifang_cursor_close(&r.rows);
 	return found == 0 ? NIL : with_sequences(table_id, found, found, snap, false, &(List *){NIL});
 }
 
@@ -304,7 +389,18 @@ bifang_changes_last(int64 table_id, Snapshot snap)
 BifangChange *
 bifang_changes_up_to(int64 table_id, int64 lane, int64 id, Snapshot snap)
 {
-	return read_first(&(BifangLookup){BY_ID(table_id, lane, 0, id), snap, .backward = true});
+	BifangChange last = {0};
+	BifangChange *c;
+	Reader r;
+
+	open_lane(&r, table_id, lane, id, id, snap);
+	while (last.id < id && next_change(&r) && r.current.id <= id)
+		last = r.current;
+	c = last.id != 0 ? keep_change(&r, &last) : NULL;
+	bifang_cursor_close(&r.rows);
+	return c != NULL
+			   ? c
+			   : read_first(&(BifangLookup){BY_ID(table_id, lane, 0, id), snap, .backward = true});
 }
 
 int64
@@ -318,7 +414,15 @@ bifang_changes_lane_end(int64 table_id, int64 lane, Snapshot snap)
 List *
 bifang_changes_of_lane(int64 table_id, int64 lane, int64 after, int64 up_to, Snapshot snap)
 {
-	return read_all(&(BifangLookup){BY_ID(table_id, lane, after + 1, up_to), snap}, false);
+	List *changes = NIL;
+	Reader r;
+
+	open_lane(&r, table_id, lane, after + 1, up_to, snap);
+	while (r.current.id < up_to && next_change(&r))
+		if (r.current.id > after && r.current.id <= up_to)
+			changes = lappend(changes, keep_change(&r, &r.current));
+	bifang_cursor_close(&r.rows);
+	return changes;
 }
 
 List *
@@ -345,34 +449,33 @@ refuse_missing(const BifangChange *c)
 			 errmsg("\"bifang.change\" lacks rows that belong to change " INT64_FORMAT, c->id)));
 }
 
-/* A copy. */
-static HeapTuple
-tuple_of(const BifangChange *c, Snapshot snap)
+/* Opens a reader of the changes from `c` up to the id `high`, and advances it to `c`. */
+static void
+open_at(Reader *r, const BifangChange *c, int64 high, Snapshot snap)
 {
-	BifangCursor rows;
-	HeapTuple tuple;
-
-	bifang_cursor_open(&rows, &fields,
-					   &(BifangLookup){BY_ID(c->table_id, c->lane, c->id, c->id), snap});
-	if (!bifang_cursor_next(&rows, NULL))
-		refuse_missing(c);
-	tuple = heap_copytuple(rows.tuple);
-	bifang_cursor_close(&rows);
-	return tuple;
+	open_lane(r, c->table_id, c->lane, c->id, high, snap);
+	while (r->current.id != c->id)
+		if (!next_change(r) || r->current.id > c->id)
+			refuse_missing(c);
 }
 
 BfView
 bifang_changes_detail(const BifangChange *c, Snapshot snap)
 {
-	Relation rel = bifang_rows_open("change", AccessShareLock);
-	bool isnull;
-	Datum value = heap_getattr(tuple_of(c, snap), CHANGE_DETAIL, RelationGetDescr(rel), &isnull);
-	bytea *bytes = isnull ? NULL : DatumGetByteaPP(value);
+	BfView detail;
+	Reader r;
 
-	table_close(rel, AccessShareLock);
-	return isnull
-			   ? (BfView){NULL, 0}
-			   : (BfView){(const uint8_t *) VARDATA_ANY(bytes), (uint32) VARSIZE_ANY_EXHDR(bytes)};
+	open_at(&r, c, c->id, snap);
+	if (c->id == r.own.id)
+	{
+		const Datum value = bifang_cursor_value(&r.rows, CHANGE_DETAIL);
+
+		detail = view_of(value != 0 ? PointerGetDatum(DatumGetByteaPCopy(value)) : 0);
+	}
+	else if ((detail = r.current.detail).ptr != NULL)
+		detail.ptr = bifang_copy_bytes(detail.ptr, detail.len);
+	bifang_cursor_close(&r.rows);
+	return detail;
 }
 
 /* The change of a load may have millions of entries, which a concurrent UPDATE follows one by one.
@@ -397,23 +500,20 @@ void
 bifang_changes_successor(const BifangChange *before, int64 ordinal, Snapshot snap,
 						 BifangSuccessors *known, int64 *ledger_id, int64 *entry)
 {
-	const BifangChange *c = bifang_changes_up_to(before->table_id, before->lane, before->id, snap);
+	const BifangChange *c;
 	int64 statement_id;
-	BifangCursor rows;
+	Reader r;
 
-	if (c == NULL || c->id != before->id)
-		refuse_missing(before);
-	statement_id = c->statement_id;
-	bifang_cursor_open(&rows, &fields,
-					   &(BifangLookup){BY_ID(c->table_id, c->lane, c->id + 1, PG_INT64_MAX), snap});
+	open_at(&r, before, PG_INT64_MAX, snap);
+	statement_id = r.current.statement_id;
+	c = &r.current;
 	do
 	{
-		c = next_change(&rows);
-		if (c == NULL)
+		if (!next_change(&r))
 			refuse_missing(before);
 	} while (c->kind != BIFANG_CHANGE_AFTER || c->statement_id != statement_id ||
 			 ordinal >= c->first_ordinal + c->end_entry - c->first_entry);
-	bifang_cursor_close(&rows);
+	bifang_cursor_close(&r.rows);
 	*ledger_id = c->source.key;
 	if (known->change_id != c->id)
 		read_successors(c, snap, known);
@@ -425,28 +525,137 @@ bifang_changes_successor(const BifangChange *before, int64 ordinal, Snapshot sna
 
 /* ---- their way out ---- */
 
+typedef struct Publisher
+{
+	Relation rel;
+	BifangInserter *inserter;
+	int64 sequence_number;
+	int64 snapshot_id;
+	HeapTuple held; /* a copy of the last row that was read and is not written yet; NULL: none */
+	BifangChange of_held;
+	int64 first_id; /* of `pack`, or else of the held row */
+	BfChangePack pack;
+} Publisher;
+
+static void
+write_held(Publisher *p)
+{
+	int atts[] = {CHANGE_SEQUENCE, CHANGE_SNAPSHOT, CHANGE_EARLIER};
+	Datum values[] = {Int64GetDatum(p->sequence_number), Int64GetDatum(p->snapshot_id), 0};
+	bool nulls[] = {false, false, p->pack.len == 0};
+	HeapTuple tuple;
+
+	if (p->held == NULL)
+		return;
+	if (p->pack.len > 0)
+		values[2] = PointerGetDatum(
+			cstring_to_text_with_len((const char *) p->pack.bytes, (int) p->pack.len));
+	tuple = heap_modify_tuple_by_cols(p->held, RelationGetDescr(p->rel), has_packs(p->rel) ? 3 : 2,
+									  atts, values, nulls);
+	bifang_inserter_replace(p->inserter, &p->held->t_self, tuple);
+	heap_freetuple(tuple);
+	heap_freetuple(p->held);
+	p->held = NULL;
+	p->pack.len = 0;
+}
+
+/* Moves the held change into the pack of the row with that id, if it may. Pending changes are found
+ * by their rows, copies are not in the order of their ids, and a dump finds digests by the row. */
+static bool
+pack_held(Publisher *p, int64 id)
+{
+	BifangChange *c = &p->of_held;
+	bool isnull;
+	Datum detail;
+
+	if (p->held == NULL || !has_packs(p->rel) || p->sequence_number == 0 ||
+		bf_change_lane_has_copies(c->lane) || id - p->first_id > PACK_IDS_MAX ||
+		(c->source.file != NULL && bifang_row_digests_find(NULL, c->id, SnapshotSelf, NULL)))
+		return false;
+	detail = heap_getattr(p->held, CHANGE_DETAIL, RelationGetDescr(p->rel), &isnull);
+	if (!isnull && toast_raw_datum_size(detail) > BF_CHANGE_PACK_BYTES)
+		return false;
+	c->detail = view_of(isnull ? 0 : detail);
+	if (!bf_change_pack_add(&p->pack, c))
+		return false;
+	bifang_rows_delete(p->rel, &p->held->t_self);
+	heap_freetuple(p->held);
+	return true;
+}
+
+/* A packed change that is withdrawn gets a row again. */
+static void
+unpack_current(const Publisher *p, const Reader *r)
+{
+	BifangChange row = r->current;
+
+	row.sequence_number = p->sequence_number;
+	row.snapshot_id = p->snapshot_id;
+	bifang_fields_insert(&fields, &row);
+}
+
+/* Publishes the changes of one lane, from the i-th on, and returns the number of the next change. A
+ * pack ends at a row that is not in the list, so the ids of a lane's rows and packs never overlap.
+ */
+static int
+publish_lane(Publisher *p, const List *changes, int i, Snapshot snap)
+{
+	const BifangChange *first = list_nth(changes, i);
+	const BifangChange *c;
+	Reader r;
+
+	open_lane(&r, first->table_id, first->lane, first->id, PG_INT64_MAX, snap);
+	while (i < list_length(changes) && (c = list_nth(changes, i))->lane == first->lane)
+	{
+		if (!next_change(&r) || r.current.id > c->id)
+			refuse_missing(c);
+		if (r.current.id != c->id || r.current.id != r.own.id || !pack_held(p, c->id))
+		{
+			write_held(p);
+			p->first_id = c->id;
+		}
+		if (r.current.id != c->id)
+			continue;
+		i++;
+		if (r.current.id != r.own.id)
+			unpack_current(p, &r);
+		else
+		{
+			p->held = heap_copytuple(r.rows.tuple);
+			p->of_held = r.own;
+		}
+	}
+	write_held(p);
+	bifang_cursor_close(&r.rows);
+	return i;
+}
+
+static int
+compare_places(const ListCell *a, const ListCell *b)
+{
+	const BifangChange *x = lfirst(a);
+	const BifangChange *y = lfirst(b);
+
+	return x->lane != y->lane ? (x->lane > y->lane) - (x->lane < y->lane)
+							  : (x->id > y->id) - (x->id < y->id);
+}
+
 void
 bifang_changes_publish(const List *changes, int64 sequence_number, int64 snapshot_id, Snapshot snap)
 {
+	const BifangScratch scratch = bifang_scratch_begin("bifang published changes");
 	Relation rel = bifang_rows_open("change", RowExclusiveLock);
-	BifangInserter *in = bifang_inserter_begin(rel);
-	int atts[] = {CHANGE_SEQUENCE, CHANGE_SNAPSHOT};
-	Datum values[] = {Int64GetDatum(sequence_number), Int64GetDatum(snapshot_id)};
-	bool nulls[] = {false, false};
+	Publisher *p =
+		BIFANG_NEW(Publisher, rel, bifang_inserter_begin(rel), sequence_number, snapshot_id);
+	List *sorted = list_copy(changes);
 
 	Assert(sequence_number >= 0);
-	bifang_foreach (BifangChange, change, changes)
-	{
-		HeapTuple old = tuple_of(change, snap);
-		HeapTuple tuple = heap_modify_tuple_by_cols(old, RelationGetDescr(rel), lengthof(atts),
-													atts, values, nulls);
-
-		bifang_inserter_replace(in, &old->t_self, tuple);
-		heap_freetuple(tuple);
-		heap_freetuple(old);
-	}
-	bifang_inserter_end(in);
+	list_sort(sorted, compare_places);
+	for (int i = 0; i < list_length(sorted);)
+		i = publish_lane(p, sorted, i, snap);
+	bifang_inserter_end(p->inserter);
 	table_close(rel, NoLock);
+	bifang_scratch_end(scratch);
 }
 
 void
@@ -454,20 +663,20 @@ bifang_changes_delete(int64 table_id, int64 low, int64 high, bool known_to_all,
 					  BifangChangeGoes goes)
 {
 	TransactionId horizon;
-	BifangCursor rows;
+	Reader r;
 
-	bifang_cursor_open(&rows, &fields,
-					   &(BifangLookup){BY_SEQUENCE(table_id, low, high), .lock = RowExclusiveLock});
-	horizon = GetOldestNonRemovableTransactionId(rows.rel);
-	while (bifang_cursor_next(&rows, NULL))
+	open_reader(&r, &(BifangLookup){BY_SEQUENCE(table_id, low, high), .lock = RowExclusiveLock});
+	horizon = GetOldestNonRemovableTransactionId(r.rows.rel);
+	while (next_row(&r))
 	{
 		if (known_to_all &&
-			!TransactionIdPrecedes(HeapTupleHeaderGetXmin(rows.tuple->t_data), horizon))
+			!TransactionIdPrecedes(HeapTupleHeaderGetXmin(r.rows.tuple->t_data), horizon))
 			continue;
-		goes(DatumGetInt64(bifang_cursor_value(&rows, CHANGE_ID)), rows.snap);
-		bifang_cursor_delete(&rows);
+		while (next_in_row(&r))
+			goes(r.current.id, r.rows.snap);
+		bifang_cursor_delete(&r.rows);
 	}
-	bifang_cursor_close(&rows);
+	bifang_cursor_close(&r.rows);
 	CommandCounterIncrement();
 }
 
@@ -487,8 +696,12 @@ bifang_changes_delete_void(int64 table_id, BifangChangeGoes goes)
 	snap = RegisterSnapshot(GetLatestSnapshot());
 	bifang_foreach (const BifangChange, c, copies)
 	{
+		Reader r;
+
 		goes(c->id, snap);
-		bifang_rows_delete(rel, &tuple_of(c, snap)->t_self);
+		open_at(&r, c, c->id, snap);
+		bifang_rows_delete(rel, &r.rows.tuple->t_self);
+		bifang_cursor_close(&r.rows);
 	}
 	UnregisterSnapshot(snap);
 	table_close(rel, NoLock);
