@@ -36,6 +36,16 @@ have_one_head(const BfPkKey *a, const BfPkKey *b)
 		   (head_bytes(a) == 0 || memcmp(a->bytes, b->bytes, head_bytes(a)) == 0);
 }
 
+/* Keys differ early, so this is faster than bf_pk_compare, which calls memcmp. */
+static inline bool
+is_below(const BfPkKey *a, const BfPkKey *b)
+{
+	for (uint8_t i = 0; i < BF_MIN(a->len, b->len); i++)
+		if (a->bytes[i] != b->bytes[i])
+			return a->bytes[i] < b->bytes[i];
+	return a->len < b->len;
+}
+
 static inline void
 advance(BfPkItem *item, BfPkSteps steps)
 {
@@ -212,7 +222,7 @@ bf_pk_block_skip(BfPkCursor *c, const BfPkKey *key)
 	if (passed.n == 0)
 		return passed;
 	advance(&last, passed);
-	if (key != NULL && bf_pk_compare(&last.key, key) >= 0)
+	if (key != NULL && !is_below(&last.key, key))
 	{
 		passed.n = have_one_head(key, &last.key) && tail_of(key) > tail_of(&c->item.key)
 					   ? (int64_t) ((tail_of(key) - tail_of(&c->item.key) - 1) / passed.key)
@@ -228,7 +238,7 @@ bf_pk_block_skip(BfPkCursor *c, const BfPkKey *key)
 BfStatus
 bf_pk_block_seek(BfPkCursor *c, const BfPkKey *key, bool *found, BfError *err)
 {
-	for (*found = false; !*found; *found = bf_pk_compare(&c->item.key, key) >= 0)
+	for (*found = false; !*found; *found = !is_below(&c->item.key, key))
 	{
 		if (c->left.n > 0)
 			(void) bf_pk_block_skip(c, key);

@@ -8,6 +8,7 @@
  */
 #include "pg/scan/source/key_index.h"
 
+#include "access/xact.h"
 #include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
@@ -57,6 +58,17 @@ add_cursor(BifangKeyWalk *w, const BifangKeyRun *run, const int32 *in_plan)
 			(Cursor){run, in_plan, palloc0(sizeof(BifangSource) * (Size) run->n_files)};
 }
 
+/* The session's cache spares each upsert from reading the deletes of all those before it. Under
+ * SERIALIZABLE it would count as a read of the whole table. */
+static List *
+pending_changes(const BifangKeyIndex *x)
+{
+	return IsolationIsSerializable()
+			   ? bifang_touched(bifang_changes_pending(x->key.table_id, x->snap, false))
+			   : bifang_pending_touched(x->key.table_id, x->lake->table->metadata_path, x->snap,
+										&(int64){0});
+}
+
 BifangKeyWalk *
 bifang_key_walk_begin(BifangKeyIndex *x, bool is_late)
 {
@@ -75,7 +87,7 @@ bifang_key_walk_begin(BifangKeyIndex *x, bool is_late)
 	w->has_entries =
 		bifang_key_entries_next(x->entries, &w->next_entry, w->snap, is_late ? x->snap : NULL);
 	if (!is_late)
-		w->touched = bifang_touched(bifang_changes_pending(x->key.table_id, x->snap, false));
+		w->touched = pending_changes(x);
 	w->arena = bifang_arena(scratch.cxt, "deleted rows", BIFANG_ARENA_MAX_METADATA);
 	bf_map_init(&w->gone, w->arena, 0);
 	w->key_cxt = AllocSetContextCreate(scratch.cxt, "bifang key", ALLOCSET_DEFAULT_SIZES);
@@ -157,20 +169,17 @@ static List *
 add_of_entries(BifangKeyWalk *w, const BfPkKey *key)
 {
 	const BifangKeyIndex *x = w->index;
-	List *entries = NIL;
-	List *places = NIL;
+	Snapshot except = w->is_late ? x->snap : NULL;
 	MemoryContext caller = MemoryContextSwitchTo(w->key_cxt);
+	List *entries = bifang_key_entries_find(x->entries, key, w->is_late ? NULL : x->snap, except);
+	List *places = NIL;
 
-	if (bf_pk_compare(&w->next_entry, key) < 0)
+	MemoryContextSwitchTo(caller);
+	if (entries == NIL)
 	{
 		w->next_entry = *key;
-		w->has_entries = bifang_key_entries_next(x->entries, &w->next_entry, w->snap,
-												 w->is_late ? x->snap : NULL);
+		w->has_entries = bifang_key_entries_next(x->entries, &w->next_entry, w->snap, except);
 	}
-	if (w->has_entries && bf_pk_compare(&w->next_entry, key) == 0)
-		entries = bifang_key_entries_find(x->entries, key, w->is_late ? NULL : x->snap,
-										  w->is_late ? x->snap : NULL);
-	MemoryContextSwitchTo(caller);
 	bifang_foreach (BifangKeyEntry, e, entries)
 		places = add_place(
 			w, places, (BifangKeyPlace){{e->ledger_id}, e->entry, -1, e, .running = e->running});
