@@ -8,6 +8,9 @@
  * with older snapshots and for who asks what has changed. A transaction has a lane of the table to
  * itself, as a writer has a ledger: so one number per lane tells which changes a snapshot shows.
  *
+ * Changes that follow each other in a lane and are published together share the row of the last
+ * one, whose column `earlier` has the others (scan/change_pack.h). Callers get them one by one.
+ *
  * When a worker moves rows that a pending change has taken, the change stays as it is, and gets a
  * copy for each new file (change/moves.h). A copy has no life of its own: it counts exactly when
  * its origin does, which may be uncommitted yet, and the two are published together. It is stored
@@ -97,7 +100,8 @@ extern void bifang_changes_successor(const BifangChange *before, int64 ordinal, 
 
 /* What follows is for who maintains or drops the table. */
 
-/* With the sequence number 0 they are pending again. */
+/* With the sequence number 0 they are pending again. Changes that were published together must then
+ * all be in the list. */
 extern void bifang_changes_publish(const List *changes, int64 sequence_number, int64 snapshot_id,
 								   Snapshot snap);
 /* By their sequence numbers; `known_to_all`: only those that every snapshot sees as they are. */

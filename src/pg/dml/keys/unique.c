@@ -843,7 +843,6 @@ add_neighbour(Guard *u, const BfPkKey *key, const TupleTableSlot *slot)
 	MemoryContextSwitchTo(caller);
 }
 
-/* Also makes the entries of the neighbours, who have none yet. */
 static void
 place_again(BifangKeyGuard *guard)
 {

@@ -76,7 +76,8 @@ struct BifangKeyGuard
 	TupleTableSlot *(*admit)(BifangKeyGuard *g, TupleTableSlot *slot);
 	/* As those of a BifangChanger. */
 	void (*written)(BifangKeyGuard *g, int64 ledger_id, int64 first, const int32 *order, int32 n);
-	/* Repeats what `written` did in a subtransaction that may have been rolled back. */
+	/* Makes the index entries that admitted rows lack, because they were put off or made in a
+	 * subtransaction that was rolled back. May wait or raise. */
 	void (*place_again)(BifangKeyGuard *g);
 	void (*ended)(BifangKeyGuard *g);
 	bool only_refuses; /* it neither skips nor replaces rows, so a load can check keys afterwards */
