@@ -3,9 +3,9 @@
 
     keyed_writes.py ROWS [PART ...]        copy scattered uuid conflict single
 
-Both tables get the same statements in turns, for three rounds, and each round of the lake table ends
-with a flush. Time is the CPU time of the backend and its threads. VACUUM runs between the rounds, and
-is not counted.
+Both tables get the same statements in short turns, because a shared machine's speed changes. Each of
+three rounds ends with a flush. Time is the CPU time of the backend and its threads. VACUUM runs between
+the rounds, and is not counted.
 """
 
 import random
@@ -14,14 +14,15 @@ import sys
 import uuid
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
-from itertools import batched
+from itertools import batched, pairwise
 
 ROWS = int(sys.argv[1])
 PARTS = sys.argv[2:] or ["copy", "scattered", "uuid", "conflict", "single"]
 ROUNDS = 3
+TURNS = 10
 EVENT = """account bigint, at timestamptz, quantity int, kind text, country text, page text, score float8,
     amount numeric(12,2), paid boolean"""
-UPSERT = "ON CONFLICT (id) DO UPDATE SET"
+UPSERT = "PREPARE put_@ (int[]) AS INSERT INTO @ SELECT unnest($1), 1 ON CONFLICT (id) DO UPDATE SET n = @.n + 1;"
 COST = r"""SELECT (w[14]::bigint + w[15]::bigint) * 10000, pg_current_wal_insert_lsn() - '0/0'
     FROM string_to_array(regexp_replace(pg_read_file('/proc/self/stat'), '\(.*\)', 'x'), ' ') w;"""
 CHANGE_BYTES = "SELECT pg_total_relation_size('bifang.change') + pg_total_relation_size('bifang.deleted')"
@@ -40,7 +41,7 @@ def psql(script: str, database: str = "keyed") -> list[str]:
     return subprocess.run(command, input=script, text=True, stdout=subprocess.PIPE, check=True).stdout.split()
 
 
-def measure(columns: str, statements: Statements) -> tuple[Cost, Cost]:
+def measure(columns: str, statements: Statements, prepare: str = "") -> tuple[Cost, Cost]:
     """Runs each round's statements, in which @ stands for the table, in a new database."""
     psql("SET client_min_messages = warning; DROP DATABASE IF EXISTS keyed; CREATE DATABASE keyed", "postgres")
     psql(f"""SET client_min_messages = warning;
@@ -48,14 +49,22 @@ def measure(columns: str, statements: Statements) -> tuple[Cost, Cost]:
         CREATE TABLE heap ({columns}, PRIMARY KEY (id));
         CREATE TABLE lake ({columns}, PRIMARY KEY (id)) USING bifang""")
     lake, heap = Cost(), Cost()
+    script = [prepare.replace("@", table) for table in ("heap", "lake")]
+    payers: list[Cost] = []
     for number in range(ROUNDS):
-        script = "\n".join(statements(number))
-        for table, cost, end in (("heap", heap, ""), ("lake", lake, "SELECT FROM bifang.flush('lake');")):
-            lines = psql(f"{COST}\n{script.replace('@', table)}\n{end}\n{COST}")
-            before, after = ([int(figure) for figure in line.split("|")] for line in (lines[0], lines[-1]))
-            cost.microseconds += after[0] - before[0]
-            cost.wal_bytes += after[1] - before[1]
-        psql("VACUUM")
+        every = list(statements(number))
+        turns = [
+            (cost, "\n".join(some).replace("@", table))
+            for some in batched(every, -(-len(every) // TURNS), strict=False)
+            for table, cost in (("heap", heap), ("lake", lake))
+        ]
+        for cost, text in [*turns, (lake, "SELECT FROM bifang.flush('lake');"), (Cost(), "VACUUM;")]:
+            script += [COST, text]
+            payers.append(cost)
+    readings = [[int(figure) for figure in line.split("|")] for line in psql("\n".join([*script, COST]))]
+    for cost, (before, after) in zip(payers, pairwise(readings), strict=True):
+        cost.microseconds += after[0] - before[0]
+        cost.wal_bytes += after[1] - before[1]
     if psql("SELECT count(*) FROM ((TABLE heap EXCEPT ALL TABLE lake) UNION ALL (TABLE lake EXCEPT ALL TABLE heap)) d") != ["0"]:
         sys.exit("the lake table differs from the heap")
     return lake, heap
@@ -86,11 +95,10 @@ def copy(work: str, key_type: str, key: Callable[[int], object], batch: int, tar
 
 def upserts(batch: int, rows: int, keys: int) -> tuple[Cost, Cost]:
     def statements(_: int) -> Iterator[str]:
-        yield f"PREPARE put (int[]) AS INSERT INTO @ SELECT unnest($1), 1 {UPSERT} n = @.n + 1;"
         for _ in range(rows // batch):
-            yield f"EXECUTE put ('{{{','.join(map(str, random.sample(range(keys), batch)))}}}');"
+            yield f"EXECUTE put_@ ('{{{','.join(map(str, random.sample(range(keys), batch)))}}}');"
 
-    return measure("id int, n int", statements)
+    return measure("id int, n int", statements, UPSERT)
 
 
 def main() -> None:
