@@ -27,7 +27,7 @@ COST = r"""SELECT (w[14]::bigint + w[15]::bigint) * 10000, pg_current_wal_insert
     FROM string_to_array(regexp_replace(pg_read_file('/proc/self/stat'), '\(.*\)', 'x'), ' ') w;"""
 CHANGE_BYTES = "SELECT pg_total_relation_size('bifang.change') + pg_total_relation_size('bifang.deleted')"
 
-type Statements = Callable[[int], Iterator[str]]
+Statements = Callable[[int], Iterator[str]]
 
 
 @dataclass

@@ -92,7 +92,7 @@ TEST(change_pack_is_filled_and_read_but_not_when_cut)
 	for (size_t len = 0; len < first_bytes; len++)
 	{
 		u = (BfChangeUnpacker){.bytes = bf_cursor(p.bytes, len, 0)};
-		EXPECT(bf_change_unpack(&u, &c, &err) == BF_CORRUPT);
+		EXPECT(bf_change_unpack(&u, &c, &err) == BF_ERR_CORRUPT);
 		bf_error_clear(&err);
 	}
 }

@@ -40,7 +40,7 @@ have_one_head(const BfPkKey *a, const BfPkKey *b)
 static inline bool
 is_below(const BfPkKey *a, const BfPkKey *b)
 {
-	for (uint8_t i = 0; i < BF_MIN(a->len, b->len); i++)
+	for (int i = 0; i < BF_MIN(a->len, b->len); i++)
 		if (a->bytes[i] != b->bytes[i])
 			return a->bytes[i] < b->bytes[i];
 	return a->len < b->len;
