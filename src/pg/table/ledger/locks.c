@@ -282,17 +282,30 @@ static const struct
 				  [BIFANG_ROWS_STATEMENT] = {LOCK_STATEMENT, RowExclusiveLock},
 				  [BIFANG_ROWS_MOVE_UNCHANGED] = {LOCK_STATEMENT, ShareLock}};
 
+/* A lock that a subtransaction has taken passes to the transaction, and not to the statement's
+ * portal. Only its owner can release it, so the transaction owns this one from the start. */
 bool
 bifang_lock_rows(int64 table_id, BifangRowsLock mode, bool wait)
 {
+	ResourceOwner caller = CurrentResourceOwner;
+	bool is_locked;
+
 	bifang_changed_note(table_id);
-	return try_acquire(pair_tag(0, table_id, rows_locks[mode].kind), rows_locks[mode].mode, wait);
+	CurrentResourceOwner = CurTransactionResourceOwner;
+	is_locked =
+		try_acquire(pair_tag(0, table_id, rows_locks[mode].kind), rows_locks[mode].mode, wait);
+	CurrentResourceOwner = caller;
+	return is_locked;
 }
 
 void
 bifang_unlock_rows(int64 table_id, BifangRowsLock mode)
 {
+	ResourceOwner caller = CurrentResourceOwner;
+
+	CurrentResourceOwner = CurTransactionResourceOwner;
 	release(pair_tag(0, table_id, rows_locks[mode].kind), rows_locks[mode].mode);
+	CurrentResourceOwner = caller;
 }
 
 bool
