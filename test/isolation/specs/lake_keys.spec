@@ -21,8 +21,9 @@ step b1		{ BEGIN; }
 step sp1	{ SAVEPOINT s; }
 step new1	{ INSERT INTO t VALUES (3, 1) ON CONFLICT (id) DO UPDATE SET v = excluded.v; }
 step all1	{ INSERT INTO t VALUES (4, 1), (1, 1), (2, 1) ON CONFLICT (id) DO UPDATE SET v = excluded.v; }
-step many1	{ INSERT INTO t SELECT g, 1 FROM generate_series(10, 14) g; }
-step slow1	{ INSERT INTO t SELECT g, 1 FROM generate_series(10, 14) g WHERE g < 14 OR pg_advisory_xact_lock(1) IS NOT NULL; }
+step many1	{ COPY t FROM PROGRAM 'seq -f %g,1 10 14' (FORMAT csv); }
+step ins1	{ INSERT INTO t SELECT g, 1 FROM generate_series(10, 14) g WHERE g < 14 OR pg_advisory_xact_lock(1) IS NOT NULL; }
+step slow1	{ COPY t FROM PROGRAM 'seq -f %g,1 10 14' (FORMAT csv) WHERE id < 14 OR pg_advisory_xact_lock(1) IS NOT NULL; }
 step d1		{ DELETE FROM t WHERE id = 1; }
 step u1		{ UPDATE t SET id = 3 WHERE id = 2; }
 step o1		{ SELECT rows FROM bifang.flush('t'); }
@@ -48,6 +49,10 @@ step key2	{ SELECT * FROM t WHERE id IN (1, 2, 3) ORDER BY id; }
 step set2	{ SELECT bifang.set_primary_key('t', 'v'); }
 step c2		{ COMMIT; }
 
+session s3
+step hold3	{ SELECT pg_advisory_lock(1); }
+step free3	{ SELECT pg_advisory_unlock(1); }
+
 # The second writer of a key waits, and then replaces, fails or skips. Other keys do not wait.
 permutation b1 new1 old2 up2 c1 r1
 permutation b1 new1 err2 c1 r1
@@ -55,10 +60,12 @@ permutation b1 new1 skip2 c1 r1
 permutation b1 sp1 new1 err2 rb1 c1 r1
 permutation b1 all1 up2 old2 c1 r1
 
-# Keys that follow each other share an entry. A writer of one of them waits for it, or comes before it.
+# Keys of a COPY that follow each other share an entry. A writer of one of them waits for it, or comes before it.
 permutation b1 many1 mid2 c1 r1
 permutation hold2 slow1 mid2 free2 r1
 permutation hold2 slow1 b2 mid2 free2 a2 r1
+# An INSERT has each key from its row on.
+permutation hold3 ins1 mid2(ins1) free3 r1
 
 # DELETE frees a key, and UPDATE takes one.
 permutation b1 d1 one2 c1 r1

@@ -16,7 +16,7 @@
  * that place is known beforehand. With partitions the buffer is regrouped when it is written out,
  * so the key is first claimed by an entry without a place, which is replaced then.
  *
- * A plain INSERT or COPY often brings keys that follow each other. One search then tells which keys
+ * A COPY often brings keys that follow each other. One search then tells which keys
  * of their group are unused, and rows with such keys are admitted without an entry. These
  * neighbours get one entry together, under the lock of the group, before any other row is admitted
  * and before the buffer is written out. If another transaction has used one of the keys meanwhile,
@@ -701,6 +701,7 @@ refuse_duplicate(const Guard *u, const TupleTableSlot *slot)
 
 /* ---- neighbours ---- */
 
+/* The context of COPY would name its current line, which is a later one. */
 static void
 refuse_neighbour(const Guard *u, int32 i)
 {
@@ -710,6 +711,7 @@ refuse_neighbour(const Guard *u, int32 i)
 	for (int32 k = 0; k < u->key.is.n; k++)
 		slot->tts_values[list_nth_int(u->guard.columns, k) - 1] =
 			u->neighbours.values[i * u->key.is.n + k];
+	error_context_stack = NULL;
 	refuse_duplicate(u, slot);
 }
 
@@ -787,13 +789,23 @@ enter_neighbours(Guard *u)
 	g->is_searched = false;
 }
 
+/* Until their entry is made, other sessions can take the neighbours' keys. A COPY into a heap puts
+ * off its entries too. But an INSERT does not, and a trigger or another partition could wait for
+ * such a session, which would be a deadlock. */
+static bool
+may_put_off_entries(const Guard *u)
+{
+	return u->guard.only_refuses && u->estate->es_plannedstmt == NULL &&
+		   u->rri->ri_TrigDesc == NULL && u->rri->ri_RootResultRelInfo == NULL;
+}
+
 static bool
 may_be_neighbour(Guard *u, const BfPkKey *key)
 {
 	BifangNeighbours *g = &u->neighbours;
 	int distance;
 
-	if (!u->guard.only_refuses || !bf_pk_share_group(&g->last, key) ||
+	if (!may_put_off_entries(u) || !bf_pk_share_group(&g->last, key) ||
 		bf_pk_compare(&g->last, key) >= 0)
 	{
 		g->is_searched = false;
