@@ -4,12 +4,11 @@ log      Eight queries of a table in the live log and then in offload files, bes
 busy     The same queries as a dashboard, on an idle table and while rows arrive, beside ClickHouse's MergeTree.
 inserts  Writes with the setting bifang.log_cache on and off.
 
-The arguments are the part, the server's name and a directory that the server can read. The server has the default settings and
+The arguments are the part and a directory that the server can read. The server has the default settings and
 its worker. A wrong answer fails the run, and a time never does.
 """
 
 import os
-import subprocess
 import sys
 import time
 from collections.abc import Callable, Iterable
@@ -25,12 +24,12 @@ from bi_answers import Answer, first_difference, roughly_agree
 from bi_engines import ClickHouse, DuckDB, Engine, Session, pin_to_cores
 from bi_tables import Connection, connect
 
-PART, SERVER, DIRECTORY = sys.argv[1], sys.argv[2], Path(sys.argv[3])
+PART, DIRECTORY = sys.argv[1], Path(sys.argv[2])
 BATCH_ROWS = 1000
 WARM_RUNS = 5
 IDLE_REFRESHES = 10
 REFRESH_SECONDS = 0.5
-INSERT_ROUNDS = 3
+INSERT_TURNS = 50
 
 COLUMNS = """id bigint, user_id bigint, ts timestamp, shop int, kind text, country text, page text, latency float8,
     amount numeric(12,2), failed boolean"""
@@ -271,18 +270,9 @@ def insert_batches(db: Connection, rows: int) -> None:
         db.execute(f"INSERT INTO events SELECT * FROM source WHERE id >= {first} AND id < {first + BATCH_ROWS}")
 
 
-def restart_with_log_cache(value: str) -> Session:
-    with connect("postgres") as db:
-        db.execute(f"ALTER SYSTEM SET bifang.log_cache = {value}")
-    subprocess.run(["test/tools/server.sh", "restart", SERVER], check=True)
-    return session("-c synchronous_commit=off -c client_min_messages=warning")
-
-
 def inserts(db: Connection) -> None:
-    if not db.execute("SELECT FROM pg_settings WHERE name = 'bifang.log_cache'").fetchall():
-        print("SKIPPED: inserts: this build has no setting bifang.log_cache")
-        return
-    rows = size("INSERT_ROWS", 300_000)
+    """Two sessions with a table each take short turns, so that both meet the same noise of the machine."""
+    rows = size("INSERT_ROWS", 1_000_000) // INSERT_TURNS
     parquet = write_events("inserts", 0, rows)
     create_source(db, parquet)
     ways = {
@@ -290,20 +280,17 @@ def inserts(db: Connection) -> None:
         "INSERT in batches": (rows, partial(insert_batches, rows=rows)),
         "INSERT of one row": (rows // 15, partial(commit_singly, rows=rows // 15)),
     }
-    runs: dict[tuple[str, str], list[tuple[float, float]]] = {}
-    for value in ("on", "off") * INSERT_ROUNDS:
-        writer = restart_with_log_cache(value)
-        for name, (count, write) in ways.items():
+    writers = [session(f"-c synchronous_commit=off -c client_min_messages=warning -c bifang.log_cache={value}") for value in ("on", "off")]
+    for i, writer in enumerate(writers):
+        writer.db.execute(f"CREATE SCHEMA writer{i}; SET search_path = writer{i}, public")
+    print("Microseconds a row with bifang.log_cache on and off, with worker 'off' and synchronous_commit off.")
+    print(f"  {'':{WIDTH}}{'on':>9}{'off':>8}{'ratio':>7}")
+    for name, (count, write) in ways.items():
+        for writer in writers:
             create_unmaintained(writer.db)
-            cpu = writer.cpu_seconds()
-            wall = seconds(partial(write, writer.db))
-            runs.setdefault((name, value), []).append((wall / count, (writer.cpu_seconds() - cpu) / count))
-        writer.close()
-    print(f"Microseconds a row with bifang.log_cache on and off, with worker 'off' and synchronous_commit off; the least of {INSERT_ROUNDS} rounds.")
-    print(f"  {'':{WIDTH}}{'time on':>9}{'off':>8}{'ratio':>7}{'CPU on':>9}{'off':>8}{'ratio':>7}")
-    for name in ways:
-        on, off = (map(min, zip(*runs[name, value], strict=True)) for value in ("on", "off"))
-        print(f"  {name:{WIDTH}}" + "".join(f"{a * 1e6:9.2f}{b * 1e6:8.2f}{a / b:7.2f}" for a, b in zip(on, off, strict=True)))
+        turns = [[seconds(partial(write, writer.db)) for writer in writers] for _ in range(INSERT_TURNS)]
+        on, off = (sum(times) / count / INSERT_TURNS for times in zip(*turns, strict=True))
+        print(f"  {name:{WIDTH}}{on * 1e6:9.2f}{off * 1e6:8.2f}{on / off:7.2f}")
 
 
 def main() -> None:

@@ -6,7 +6,7 @@
 #   BASE_ROWS=20000000    busy: the flushed rows
 #   RATE=50000            busy: the rows that arrive in a second
 #   BUSY_SECONDS=90       busy: for how long they arrive
-#   INSERT_ROWS=300000    inserts: the rows of a round in batches; a fifteenth of them are inserted one by one
+#   INSERT_ROWS=1000000   inserts: the rows in batches; a fifteenth of them are inserted one by one
 #   KEYED_ROWS=200000     keyed: the ROWS of keyed_writes.sh
 #   KEEP=1                leaves the server fresh_bench running, with the tables of the last part
 # shellcheck source=test/lib.sh
@@ -32,15 +32,7 @@ measure() {
 	install_peers || die "DuckDB, chdb and psycopg cannot be installed"
 	start_server || exit 1
 	eval "$(test/tools/server.sh env $server)"
-	DO_NOT_TRACK=1 AWS_EC2_METADATA_DISABLED=true $venv/bin/python -B -u test/bench/fresh.py "$1" $server "$(test/tools/server.sh path $server)"
-}
-
-keyed() {
-	if [ -x test/bench/keyed_writes.sh ]; then
-		ROWS=${KEYED_ROWS:-} test/bench/keyed_writes.sh
-	else
-		echo "SKIPPED: keyed: there is no test/bench/keyed_writes.sh"
-	fi
+	DO_NOT_TRACK=1 AWS_EC2_METADATA_DISABLED=true $venv/bin/python -B -u test/bench/fresh.py "$1" "$(test/tools/server.sh path $server)"
 }
 
 [ -n "${KEEP:-}" ] || trap 'test/tools/server.sh drop $server' EXIT
@@ -49,7 +41,7 @@ for part in ${PARTS:-log busy inserts keyed}; do
 	echo "== $part"
 	case $part in
 		log | busy | inserts) measure "$part" || rc=1 ;;
-		keyed) keyed || rc=1 ;;
+		keyed) ROWS=${KEYED_ROWS:-} test/bench/keyed_writes.sh || rc=1 ;;
 		*) die "PARTS can name log, busy, inserts and keyed" ;;
 	esac
 done
