@@ -1,5 +1,6 @@
 /* Packed columns give back the values that went in, from any row on. */
 #include "unit/lib/runner.h"
+#include "base/minmax.h"
 #include "vec/column_block.h"
 
 #define N_ROWS 8192
@@ -46,7 +47,7 @@ round_trip(BfType type, uint64_t span, uint64_t null_percent)
 	REQUIRE_OK(bf_unpacker_init(a, &u, 1 << 20, &test_err));
 	for (int32_t first = 0, n; first < N_ROWS; first += n)
 	{
-		n = 1 + (int32_t) test_random_below(N_ROWS - first < 3000 ? N_ROWS - first : 3000);
+		n = 1 + (int32_t) test_random_below((uint64_t) BF_MIN(N_ROWS - first, 3000));
 		bf_vector_restore(&v);
 		for (int32_t i = 0; i < n; i++)
 		{
@@ -68,8 +69,7 @@ round_trip(BfType type, uint64_t span, uint64_t null_percent)
 	for (int32_t first = 0; first < N_ROWS; first += v.n)
 	{
 		bf_unpack(&u, first,
-				  1 + (int32_t) test_random_below(N_ROWS - first < 3000 ? N_ROWS - first : 3000),
-				  &v);
+				  1 + (int32_t) test_random_below((uint64_t) BF_MIN(N_ROWS - first, 3000)), &v);
 		for (int32_t i = 0; i < v.n; i++)
 		{
 			BfValue got;

@@ -16,6 +16,9 @@
 #include "manifest/pred.h"
 #include "lake/write/file_names.h"
 
+/* So few rows of a primary key are fetched from bifang.tail faster than a cache is opened. */
+#define LOOKUP_ROWS_MAX 8
+
 /* The table's fields, then those that row lineage needs. */
 static BfProjection *
 unit_projection(BifangScan *s, BfArena *a, const BfScanUnit *u)
@@ -142,16 +145,22 @@ access_to(BifangScan *s, BfArena *a, const BfScanUnit *u)
 {
 	const BfScanLedger *l = bf_scan_pins_ledger(s->work->pins, u->ledger_id);
 	BifangServed *served = bifang_lake_work(s->work)->served;
+	const bool has_tail = l->tail > 0 && u->ranges.ranges[u->ranges.n - 1].last >= l->end - l->tail;
 	BifangLedgerAccess access = {.exact = is_looked_up(s, u)};
 
-	Assert(l != NULL && l->tail <= l->end && s->work->snap != NULL);
+	Assert(l->tail <= l->end && s->work->snap != NULL);
 	if (served != NULL)
 	{
 		access.tail = u->tier == BF_SCAN_LIVE ? bifang_served_tail(served, a, u) : NULL;
 		s->open.for_thread &= access.tail == NULL;
 		return access;
 	}
-	if (l->tail > 0 && u->ranges.ranges[u->ranges.n - 1].last >= l->end - l->tail)
+	if (access.exact && u->rows <= LOOKUP_ROWS_MAX)
+	{
+		access.tail = has_tail ? bifang_tail_of(l->id, l->end - l->tail, s->work->snap) : NULL;
+		return access;
+	}
+	if (has_tail)
 		access.tail = bifang_cached_tail(l, s->work->snap);
 	access.columns = bifang_ledger_columns(l);
 	return access;
