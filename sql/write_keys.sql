@@ -90,6 +90,7 @@ SELECT bifang.set_key('emptied', NULL);
 \c
 SET client_min_messages = warning;
 SET search_path = keys;
+SET bifang.log_cache = off;
 CALL put('emptied', 2001, 4000);
 SELECT bifang.set_key('emptied', 'k');
 SELECT * FROM look('emptied', 'k = 2001 * 7919 % 100003');

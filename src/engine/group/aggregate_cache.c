@@ -32,7 +32,6 @@ typedef struct Run
 	int64_t groups_left; /* of the file that is being read; negative: they are not kept */
 	int64_t bytes_max;
 	int64_t too_many_up_to; /* rows of files that are not tried */
-	uint64_t answered;		/* the question of the last file that was KEPT */
 } Run;
 
 static void
@@ -42,6 +41,33 @@ put(const Run *r, const BfCachedFile *f, int64_t kind)
 							{r->entry->data, (uint32_t) r->entry->len}};
 
 	bf_stash_put(r->how->cache->stash, &(BfStashKey){.of = f->key}, parts, kind == KEPT ? 2 : 1);
+}
+
+/* An entry under the question alone says that the groups of some file were kept for it. */
+static BfStashKey
+key_of_question(const BfCachedFile *f)
+{
+	return (BfStashKey){.of = {(const uint8_t *) &f->question, sizeof f->question}};
+}
+
+static bool
+is_repeated(const Run *r, const BfCachedFile *f)
+{
+	const BfStashKey key = key_of_question(f);
+	int64_t kind;
+
+	return f->question != 0 && bf_stash_get(r->how->cache->stash, &key, 0, &kind, sizeof kind) >= 0;
+}
+
+static void
+note_repeated(const Run *r, const BfCachedFile *f)
+{
+	const BfStashKey key = key_of_question(f);
+	const int64_t kind = KEPT;
+
+	if (f->question != 0 && !is_repeated(r, f))
+		bf_stash_put(r->how->cache->stash, &key, &(BfView){(const uint8_t *) &kind, sizeof kind},
+					 1);
 }
 
 /* Leaves an entry that is KEPT in r->entry. */
@@ -129,6 +155,8 @@ read_file(Run *r, const BfCachedFile *f, bool keeps, BfError *err)
 		return BF_OK;
 	put(r, f, r->groups_left >= 0 ? KEPT : TOO_MANY);
 	m->n_stored += r->groups_left >= 0;
+	if (r->groups_left >= 0)
+		note_repeated(r, f);
 	if (r->groups_left < 0 && f->rows > r->too_many_up_to)
 		r->too_many_up_to = f->rows + f->rows / 4;
 	return BF_OK;
@@ -157,20 +185,6 @@ read_rows_before(Run *r, const BfCachedFile *f, BfError *err)
 	return BF_OK;
 }
 
-/* New files may come before the old ones. */
-static uint64_t
-first_answered(const BfGroupCache *m)
-{
-	int64_t kind;
-
-	for (const BfCachedFile *f = m->files; f < m->files + m->n_files; f++)
-		if (f->question != 0 &&
-			bf_stash_get(m->stash, &(BfStashKey){.of = f->key}, 0, &kind, sizeof kind) >= 0 &&
-			kind == KEPT)
-			return f->question;
-	return 0;
-}
-
 static BfStatus
 take_file(Run *r, BfCachedFile *f, BfError *err)
 {
@@ -178,9 +192,7 @@ take_file(Run *r, BfCachedFile *f, BfError *err)
 
 	if (f->key.len > 0)
 		BF_TRY(look_up(r, f, &kind, err));
-	if (kind == KEPT && f->question != 0)
-		r->answered = f->question;
-	else if (kind == UNKNOWN && f->question != 0 && f->question == r->answered)
+	if (kind == UNKNOWN && is_repeated(r, f))
 		kind = SEEN;
 	r->how->cache->n_noted += kind == UNKNOWN;
 	if (kind == UNKNOWN)
@@ -235,7 +247,6 @@ bfi_group_cache_run(BfArena *a, const BfiGroupCacheRun *how, BfError *err)
 		return BF_OK;
 	BF_NEW(a, r, 1, err);
 	r->how = how;
-	r->answered = first_answered(m);
 	BF_TRY(bf_fetcher_init(a, how->of_file->shape.n_lanes, &r->out, err));
 	BF_TRY(bf_buffer_new(a, INT32_MAX, &r->block, err));
 	BF_TRY(bf_buffer_new(a, INT32_MAX, &r->entry, err));

@@ -19,7 +19,7 @@ static const struct
 	[BIFANG_SHARED_LOADS] = {"bifang loaded keys", 1},
 	[BIFANG_SHARED_OUTAGES] = {"bifang outages", 192},
 	[BIFANG_SHARED_KEEPER] = {"bifang lease keeper", 8},
-	[BIFANG_SHARED_EPOCH] = {"bifang cache epoch", 2},
+	[BIFANG_SHARED_EPOCH] = {"bifang local cache", 64},
 };
 
 static pg_atomic_uint32 *attached[BIFANG_SHARED_KINDS];

@@ -32,24 +32,37 @@ convert(BfiLedgerReader *r, BfError *err)
 	return BF_OK;
 }
 
+static BfStatus
+decode_block(BfiLedgerReader *r, BfError *err)
+{
+	while (r->block == BF_BLOCK_FILLING)
+	{
+		r->rows.decoded->n_rows = 0;
+		BF_TRY(bfi_ledger_decode_batch(r, err));
+		BF_TRY(
+			bf_column_blocks_add(r->blocks, r->rows.decoded, r->rows.timestamps, &r->block, err));
+	}
+	return BF_OK;
+}
+
 /* Decodes the current block into the cache. The walk stays behind the block, for the next one. If
- * the block is too large, so will the others be. */
+ * the block is too large or damaged, the reader goes on without the cache, so that an error comes
+ * after the rows before it. */
 static BfStatus
 fill_block(BfiLedgerReader *r, BfError *err)
 {
 	const BfiWantedEntries before = r->want;
+	const BfStatus status = decode_block(r, err);
 
-	while (r->block == BF_BLOCK_FILLING)
-	{
-		BF_TRY(bfi_ledger_decode_batch(r, err));
-		BF_TRY(
-			bf_column_blocks_add(r->blocks, r->rows.decoded, r->rows.timestamps, &r->block, err));
-		r->rows.decoded->n_rows = 0;
-	}
+	if (status == BF_ERR_CANCEL || status == BF_ERR_HOST)
+		return status;
+	r->rows.decoded->n_rows = 0;
 	r->want = before;
 	r->left_in_block = BF_LEDGER_BLOCK_ENTRIES;
-	if (r->block == BF_BLOCK_CACHED)
+	if (status == BF_OK && r->block == BF_BLOCK_CACHED)
 		return BF_OK;
+	bf_error_clear(err);
+	r->block = BF_BLOCK_MISSING;
 	r->blocks = NULL;
 	bfi_ledger_end_walk(r);
 	return BF_OK;

@@ -9,7 +9,6 @@
 #include "miscadmin.h"
 #include "storage/fd.h"
 #include "utils/syscache.h"
-#include "utils/timestamp.h"
 
 #include "base/owner.h"
 #include "pg/catalog/log/tail.h"
@@ -18,9 +17,6 @@
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/shared.h"
-
-/* A session looks for caches that were left behind at most once in this time. */
-#define SWEEP_INTERVAL_MS 10000
 
 typedef struct CachedTail
 {
@@ -75,21 +71,21 @@ may_be_needed(const char *name)
 	return false;
 }
 
-static void
-sweep(void)
+void
+bifang_segment_cache_sweep(void)
 {
-	static TimestampTz swept_at = 0;
-	const TimestampTz now = GetCurrentTimestamp();
+	BifangScratch scratch;
 
-	if (!TimestampDifferenceExceeds(swept_at, now, SWEEP_INTERVAL_MS))
+	if (!bifang_local_cache_sweep_is_due())
 		return;
-	swept_at = now;
+	scratch = bifang_scratch_begin_small("bifang cache sweep");
 	bifang_foreach (const char, name, bifang_local_cache_list())
 	{
 		CHECK_FOR_INTERRUPTS();
 		if (!may_be_needed(name))
 			(void) bifang_local_cache_remove(name);
 	}
+	bifang_scratch_end(scratch);
 }
 
 /* ---- filling ---- */
@@ -127,7 +123,7 @@ lock_directory(const char *dir)
 	int fd;
 
 	if (MakePGDirectory(dir) == 0)
-		sweep();
+		bifang_segment_cache_sweep();
 	fd = OpenTransientFile(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (fd < 0 || flock(fd, LOCK_EX | LOCK_NB) == 0)
 		return fd;

@@ -8,8 +8,8 @@
  * The cache has only committed entries. Those never change while the server runs, so neither a
  * rollback nor a promotion makes it wrong, and a restart gives it another name (local_cache.h).
  *
- * A cache is removed with its ledger's rows. Whoever begins a new cache removes those that were
- * left behind, on a standby or by DROP DATABASE.
+ * A cache is removed with its ledger's rows. A sweep removes those that were left behind, on a
+ * standby or by DROP DATABASE.
  */
 #ifndef BIFANG_PG_CATALOG_LOG_SEGMENT_CACHE_H
 #define BIFANG_PG_CATALOG_LOG_SEGMENT_CACHE_H
@@ -31,6 +31,8 @@ extern BfColumnCache bifang_ledger_columns(const BfScanLedger *l);
 /* Copies the entries below `end`, which are committed and visible. A failure of the cache is no
  * error. */
 extern void bifang_segment_cache_fill(int64 ledger_id, int64 created_at, int64 end, Snapshot snap);
+/* Scans call it. It does its work only now and then. */
+extern void bifang_segment_cache_sweep(void);
 /* Deletes the ledger's rows of bifang.tail that the snapshot shows, and their segment cache. */
 extern void bifang_ledger_delete_tail(const BifangLedger *l, Snapshot snap);
 

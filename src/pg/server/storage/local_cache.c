@@ -6,6 +6,7 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "common/file_utils.h"
@@ -20,6 +21,7 @@
 
 #define PARENT "base/" PG_TEMP_FILES_DIR
 #define ROOT PARENT "/" PG_TEMP_FILE_PREFIX ".bifang_cache"
+#define SWEEP_INTERVAL_S 2
 #define COLUMN_FILE "columns"
 /* Of the column cache. The newest blocks replace the oldest. */
 #define COLUMN_BYTES_MAX (INT64_C(1) << 30)
@@ -46,6 +48,20 @@ epoch_half(int i)
 		(void) pg_atomic_compare_exchange_u32(half, &unset, drawn);
 	}
 	return pg_atomic_read_u32(half);
+}
+
+/* The counters behind the epoch have the period of each database's last sweep. */
+bool
+bifang_local_cache_sweep_is_due(void)
+{
+	const Size n = bifang_shared_bytes(BIFANG_SHARED_EPOCH) / sizeof(pg_atomic_uint32) - 2;
+	const uint32 period = (uint32) (time(NULL) / SWEEP_INTERVAL_S);
+	pg_atomic_uint32 *last = bifang_shared(BIFANG_SHARED_EPOCH);
+
+	if (last == NULL)
+		return false;
+	last += 2 + MyDatabaseId % n;
+	return pg_atomic_read_u32(last) != period && pg_atomic_exchange_u32(last, period) != period;
 }
 
 BifangCacheKey

@@ -31,6 +31,8 @@ extern BifangCacheKey bifang_local_cache_key(const void *name, size_t bytes);
 extern const char *bifang_local_cache_root(void);
 /* Makes the directory. False: that failed, or its disk is short of room. */
 extern bool bifang_local_cache_prepare(void);
+/* True for one caller of this database in every few seconds. */
+extern bool bifang_local_cache_sweep_is_due(void);
 /* Returns the palloc'd names of its subdirectories. */
 extern List *bifang_local_cache_list(void);
 /* Removes a subdirectory with its files. False: something has stayed. */

@@ -150,10 +150,9 @@ $node->wait_for_catchup($standby);
 $standby->promote;
 sql('CALL put(152001, 170000, 6)', $standby);
 agrees('the promoted standby goes its own way', $standby);
-is(segment_caches($standby), 2, 'and has removed the segments of the offloaded ledger');
+ok($standby->poll_query_until('postgres', q{SELECT count(*) = 2 FROM pg_ls_dir('base/pgsql_tmp/pgsql_tmp.bifang_cache') d
+	WHERE d LIKE '%-%' AND EXISTS (TABLE e)}), 'and removes the segments of the offloaded ledger');
 
-sql(q{SELECT bifang.flush('e'); CALL put(152001, 162000)});
-aggregates($groups) for 1 .. 3;
 sql(q{SELECT bifang.flush('e')});
 is(aggregates($groups)->{'files stored'}, 1, 'a repeated query reads the file of a flush only once');
 sql('CALL put(162001, 180000)');

@@ -11,6 +11,7 @@
 
 #include "iceberg/table/boundary.h"
 #include "pg/catalog/log/ledgers.h"
+#include "pg/catalog/log/segment_cache.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
@@ -55,6 +56,7 @@ bifang_lake_begin_pins(BifangWorklist *w)
 
 	if (lake->point.table_id == 0)
 		return;
+	bifang_segment_cache_sweep();
 	lake->lacks_pins = w->primary != NULL && w->searches && !IsolationIsSerializable();
 	if (!lake->lacks_pins)
 		add_pins(w, bifang_catalog_read_ledgers(lake->point.table_id, w->snap));
