@@ -50,12 +50,13 @@ epoch_half(int i)
 	return pg_atomic_read_u32(half);
 }
 
-/* The counters behind the epoch have the period of each database's last sweep. */
+/* The counters behind the epoch have the period of each database's last sweep. Databases
+ * that share a counter write different numbers, so neither keeps the other from its sweep. */
 bool
 bifang_local_cache_sweep_is_due(void)
 {
 	const Size n = bifang_shared_bytes(BIFANG_SHARED_EPOCH) / sizeof(pg_atomic_uint32) - 2;
-	const uint32 period = (uint32) (time(NULL) / SWEEP_INTERVAL_S);
+	const uint32 period = (uint32) (time(NULL) / SWEEP_INTERVAL_S) + MyDatabaseId;
 	pg_atomic_uint32 *last = bifang_shared(BIFANG_SHARED_EPOCH);
 
 	if (last == NULL)

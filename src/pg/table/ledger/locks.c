@@ -282,8 +282,16 @@ static const struct
 				  [BIFANG_ROWS_STATEMENT] = {LOCK_STATEMENT, RowExclusiveLock},
 				  [BIFANG_ROWS_MOVE_UNCHANGED] = {LOCK_STATEMENT, ShareLock}};
 
-/* A lock that a subtransaction has taken passes to the transaction, and not to the statement's
- * portal. Only its owner can release it, so the transaction owns this one from the start. */
+/* Only its owner can release a lock. That of a move may be taken in a subtransaction, from which it
+ * passes to the transaction and not to the statement's portal. */
+static ResourceOwner
+owner_of(BifangRowsLock mode)
+{
+	return mode == BIFANG_ROWS_MOVE || mode == BIFANG_ROWS_MOVE_UNCHANGED
+			   ? CurTransactionResourceOwner
+			   : CurrentResourceOwner;
+}
+
 bool
 bifang_lock_rows(int64 table_id, BifangRowsLock mode, bool wait)
 {
@@ -291,7 +299,7 @@ bifang_lock_rows(int64 table_id, BifangRowsLock mode, bool wait)
 	bool is_locked;
 
 	bifang_changed_note(table_id);
-	CurrentResourceOwner = CurTransactionResourceOwner;
+	CurrentResourceOwner = owner_of(mode);
 	is_locked =
 		try_acquire(pair_tag(0, table_id, rows_locks[mode].kind), rows_locks[mode].mode, wait);
 	CurrentResourceOwner = caller;
@@ -303,7 +311,7 @@ bifang_unlock_rows(int64 table_id, BifangRowsLock mode)
 {
 	ResourceOwner caller = CurrentResourceOwner;
 
-	CurrentResourceOwner = CurTransactionResourceOwner;
+	CurrentResourceOwner = owner_of(mode);
 	release(pair_tag(0, table_id, rows_locks[mode].kind), rows_locks[mode].mode);
 	CurrentResourceOwner = caller;
 }

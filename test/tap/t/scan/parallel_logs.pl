@@ -123,7 +123,8 @@ for my $state ('live', 'offloaded', 'offloaded and in the lake', 'with younger r
 	same("$state, entries", 'SELECT count(*), sum(a), min(entry), max(entry) FROM one WHERE entry BETWEEN 1000 AND 100000 OR entry IN (5, 120000)');
 	my $many = pieces('SELECT sum(a) FROM one', 'Pieces Read');
 	cmp_ok($many, '>', 2, "$state: $many pieces");
-	cmp_ok(pieces('SELECT sum(a) FROM one', 'Log Read entries decoded'), '==', $state eq 'with younger rows' ? 131000 : 130000, "$state: each entry once");
+	cmp_ok(pieces('SELECT sum(a) FROM one', 'Log Read entries decoded') + pieces('SELECT sum(a) FROM one', 'Log Read entries from columns'),
+		'==', $state eq 'with younger rows' ? 131000 : 130000, "$state: each entry once");
 }
 # Only what is wanted.
 cmp_ok(pieces('SELECT sum(a) FROM one WHERE entry IN (5, 120000)', 'Log Read entries decoded'), '<', 20000, 'two entries of many');

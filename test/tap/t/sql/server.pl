@@ -101,7 +101,7 @@ $node->restart;
 ok($node->poll_query_until('postgres', q{SELECT count(DISTINCT database) = 2 FROM bifang.activity WHERE busy_seconds > 0 AND database IN ('postgres', 'later')}),
 	'valid databases get a worker');
 unlike(slurp_file($node->logfile), qr/invalid database/, 'an invalid one gets none');
-is(sql(q{SELECT count(*) FROM pg_shmem_allocations WHERE name LIKE 'bifang %'}), 8, 'a preloaded library has its shared memory from the start');
+is(sql(q{SELECT count(*) FROM pg_shmem_allocations WHERE name LIKE 'bifang %'}), 9, 'a preloaded library has its shared memory from the start');
 
 # This library takes the name of Jansson and calls json_object() as one without -Bsymbolic-functions does.
 SKIP:

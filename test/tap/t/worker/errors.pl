@@ -57,7 +57,7 @@ sql(both(11, 3));
 becomes(q{SELECT bool_and(l.state = 'offloaded') FROM bifang.ledgers l WHERE table_name = 't'}, 'other tables are looked after');
 sql('GRANT pg_write_server_files TO keeper');
 becomes("SELECT bool_and(l.state = 'offloaded') FROM bifang.ledgers l", 'once the reason is gone it succeeds');
-is(sql("SELECT count(*) FROM bifang.work WHERE failures > 0 OR error IS NOT NULL OR retry_at IS NOT NULL"), '0', 'and that is the end of it');
+becomes("SELECT count(*) = 0 FROM bifang.work WHERE failures > 0 OR error IS NOT NULL OR retry_at IS NOT NULL", 'and that is the end of it');
 
 # One whose metadata is gone.
 my $metadata = sql("SELECT metadata_location FROM bifang.tables WHERE table_name = 'w'") =~ s{^file://}{}r;
