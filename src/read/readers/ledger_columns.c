@@ -212,7 +212,7 @@ BfStatus
 bf_column_cache_may_match(BfArena *a, const BfColumnCache *c, BfRange entries,
 						  const BfSchema *schema, const BfPred *pred, bool *out, BfError *err)
 {
-	Bounds b = {c, schema, entries.first - entries.first % BF_LEDGER_BLOCK_ENTRIES};
+	Bounds b = {c, schema, entries.first - entries.first % BF_LEDGER_BLOCK_ENTRIES, NULL};
 
 	BF_TRY(bf_buffer_new(a, SIZE_MAX, &b.header, err));
 	BF_TRY(bf_buffer_reserve(b.header, sizeof(BfPackedHeader), err));
