@@ -82,15 +82,15 @@ extern BfStatus bf_ledger_settle(BfArena *a, BfLedgerWriter *w, const BfLogTail 
 								 bool merge, BfError *err) BF_MUST_CHECK;
 
 /* What becomes of the small batches of a tail. */
-typedef enum BfMerging
+typedef enum BfTailMerge
 {
 	BF_MERGE_FOR_SIZE,	/* large batches under zstd */
 	BF_MERGE_FOR_SEARCH /* plain batches, one for each entry of a segment's index */
-} BfMerging;
+} BfTailMerge;
 
 /* The tail up to `end` with small neighbours in one batch, as `merge` has it; large batches stay as
  * they are. To be read once, from its first entry to the end. */
-extern BfStatus bf_tail_merged(BfArena *a, const BfLogTail *tail, int64_t end, BfMerging merging,
+extern BfStatus bf_tail_merged(BfArena *a, const BfLogTail *tail, int64_t end, BfTailMerge merging,
 							   const BfLogTail **out, BfError *err) BF_MUST_CHECK;
 
 /*

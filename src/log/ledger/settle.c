@@ -160,7 +160,7 @@ read_merged(void *arg, int64_t first, int64_t last, BfBuffer *out, BfError *err)
 }
 
 BfStatus
-bf_tail_merged(BfArena *a, const BfLogTail *tail, int64_t end, BfMerging merging,
+bf_tail_merged(BfArena *a, const BfLogTail *tail, int64_t end, BfTailMerge merging,
 			   const BfLogTail **out, BfError *err)
 {
 	BfLogTail *merged;

@@ -157,6 +157,18 @@ fill(const char *name, const BfLogTail *tail, int64 end)
 	(void) CloseTransientFile(lock);
 }
 
+/* An offload removes the cache before it commits. Older snapshots must not copy it all again. */
+static bool
+stays_in_table(int64 ledger_id)
+{
+	const List *versions = bifang_catalog_ledger_versions(ledger_id);
+
+	bifang_foreach (const BifangLedger, l, versions)
+		if (!l->in_wal)
+			return false;
+	return versions != NIL;
+}
+
 void
 bifang_segment_cache_fill(int64 ledger_id, int64 created_at, int64 end, Snapshot snap)
 {
@@ -165,7 +177,7 @@ bifang_segment_cache_fill(int64 ledger_id, int64 created_at, int64 end, Snapshot
 	if (!bifang_local_cache_is_on())
 		return;
 	scratch = bifang_scratch_begin_small("bifang segment cache");
-	if (bifang_local_cache_prepare())
+	if (stays_in_table(ledger_id) && bifang_local_cache_prepare())
 		fill(name_of(ledger_id, created_at), bifang_tail_new(ledger_id, 0, NULL, snap), end);
 	bifang_scratch_end(scratch);
 }

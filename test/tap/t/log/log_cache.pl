@@ -140,9 +140,14 @@ agrees('and has the rows', $standby);
 
 # Offload, flush and erasure -----------------------------------------------------------------------------------------
 
-sql(q{SELECT bifang.roll('e'), bifang.offload('e')});
-is(segment_caches(), 0, 'an offloaded ledger has no segments');
-is(counters('SELECT sum(i) FROM e')->{'entries decoded'}, 2545, 'but keeps its columns');
+sql(q{SELECT bifang.roll('e')});
+my $offload = $node->background_psql('postgres');
+$offload->query_safe(q{BEGIN; SELECT bifang.offload('e')});
+agrees('a query beside an offload reads the table');
+$offload->query_safe('COMMIT');
+$offload->quit;
+is(segment_caches(), 0, 'and leaves the offloaded ledger no segments');
+is(counters('SELECT sum(i) FROM e')->{'entries decoded'}, 2545, 'the ledger keeps its columns');
 agrees('the twins agree on the offload file');
 
 sql('CALL put(150001, 152000)');
