@@ -14,6 +14,7 @@
 #include "storage/lmgr.h"
 #include "storage/lock.h"
 #include "storage/proc.h"
+#include "utils/resowner.h"
 
 #include "pg/server/changed.h"
 #include "pg/server/version.h"
