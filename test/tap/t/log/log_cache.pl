@@ -75,15 +75,16 @@ sql(q{SELECT bifang.roll('large'), bifang.offload('large')});
 
 sub overwrite
 {
-	my ($path, $step, $bytes) = @_;
+	my ($path, $step, $bytes, $end) = @_;
 
 	open my $file, '+<:raw', $path or die "$path: $!";
-	for (my $at = $step / 2; $at < -s $path; $at += $step) { seek $file, $at, 0; print $file $bytes; }
+	for (my $at = $step / 2; $at < ($end // -s $path); $at += $step) { seek $file, $at, 0; print $file $bytes; }
 	close $file;
 	return;
 }
 
 my %damages = (
+	'damaged only at their start' => sub { overwrite($_, 2000, 'damage', 30000) for glob(root() . '/*/*.log') },
 	deleted => sub { remove_tree(root()) },
 	'cut short' => sub { truncate $_, (-s $_) / 2 for grep { -f } glob(root() . '/* ' . root() . '/*/*') },
 	overwritten => sub { overwrite($_, /index/ ? 200 : 50000, 'damage') for grep { -f } glob(root() . '/* ' . root() . '/*/*') });
