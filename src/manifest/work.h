@@ -56,8 +56,10 @@ typedef struct BfScanUnit
 	int32_t first_group;		/* of a section, which stands for a file that has only these */
 	int32_t n_groups;			/* 0 = no section */
 	bool is_ledger_section;		/* it has committed entries of one section (scan/sections.h) */
-	uint64_t deleted[2]; /* a digest of the section's rows that are deleted by their numbers */
-	int32_t piece;		 /* this one of `pieces` of the file's row groups */
+	bool has_deleted_entries;	/* of a ledger's section */
+	/* Of a file's section: a hash of its deleted positions. Of a ledger's: of its other entries. */
+	uint64_t digest[2];
+	int32_t piece; /* this one of `pieces` of the file's row groups */
 	int32_t pieces;
 	uint32_t matches;		/* as BfIceDataFile.matches */
 	const BfScanPart *part; /* NULL = the rows that are not deleted */

@@ -75,15 +75,5 @@ bf_scan_key_of_unit(const BfScanUnit *u, BfBuffer *key, BfError *err)
 		BF_TRY(bf_buffer_printf(key, err, "%lld %lld %lld ", (long long) d->file_size,
 								(long long) d->sequence_number, (long long) d->vector_offset));
 	}
-	return u->n_groups > 0 ? bf_buffer_append(key, u->deleted, sizeof u->deleted, err) : BF_OK;
-}
-
-/* A query can read the path and the tier as columns, and the path tells the tier. */
-BfStatus
-bf_scan_key_of_ledger_section(const BfScanUnit *u, BfBuffer *key, BfError *err)
-{
-	BF_ASSERT(u->is_ledger_section);
-	BF_TRY(add_text(key, u->path, err));
-	BF_TRY(bf_buffer_append(key, u->deleted, sizeof u->deleted, err));
-	return bf_buffer_append(key, u->ranges.ranges, (size_t) u->ranges.n * sizeof(BfRange), err);
+	return u->n_groups > 0 ? bf_buffer_append(key, u->digest, sizeof u->digest, err) : BF_OK;
 }

@@ -19,8 +19,4 @@ extern BfStatus bf_scan_key_of_columns(const BfIceTable *t, const BfProjection *
  */
 extern BfStatus bf_scan_key_of_unit(const BfScanUnit *u, BfBuffer *key, BfError *err) BF_MUST_CHECK;
 
-/* The same for a section of a ledger, but for the ledger's own identity. */
-extern BfStatus
-bf_scan_key_of_ledger_section(const BfScanUnit *u, BfBuffer *key, BfError *err) BF_MUST_CHECK;
-
 #endif

@@ -114,8 +114,8 @@ digest_deletes(const BfRows *deleted, int64_t first, int64_t n, BfScanUnit *sect
 {
 	uint64_t bits[BLOCK_ROWS / 64];
 
-	section->deleted[0] = 0;
-	section->deleted[1] = 1;
+	section->digest[0] = 0;
+	section->digest[1] = 1;
 	if (bf_rows_from(deleted, (uint64_t) first) == bf_rows_from(deleted, (uint64_t) (first + n)))
 		return;
 	for (int64_t at = 0; at < n; at += BLOCK_ROWS)
@@ -123,7 +123,7 @@ digest_deletes(const BfRows *deleted, int64_t first, int64_t n, BfScanUnit *sect
 		memset(bits, 0xff, sizeof bits);
 		bf_rows_clear(deleted, (uint64_t) (first + at), (int32_t) BF_MIN(BLOCK_ROWS, n - at), bits);
 		for (int i = 0; i < 2; i++)
-			section->deleted[i] = bf_hash(section->deleted[i], bits, sizeof bits);
+			section->digest[i] = bf_hash(section->digest[i], bits, sizeof bits);
 	}
 }
 
@@ -145,6 +145,40 @@ take_entries(BfArena *a, const BfScanUnit *whole, BfRange window, BfScanUnit *pa
 	part->rows = bf_rangeset_count(&part->ranges);
 	part->bytes = whole->bytes / whole->rows * part->rows;
 	return BF_OK;
+}
+
+void
+bf_section_digest(const BfSectionEntries *entries, int64_t any_entry, uint64_t digest[2])
+{
+	for (uint64_t i = 0; i < 2; i++)
+		digest[i] = bf_hash((uint64_t) (any_entry / BF_LEDGER_SECTION_ENTRIES) * 2 + i, entries,
+							sizeof *entries);
+}
+
+/* Sets the bits from `first` to `last`. */
+static void
+add_entries(BfSectionEntries *entries, int64_t first, int64_t last)
+{
+	for (int64_t word = first / 64; word <= last / 64; word++)
+		entries->bits[word] |= UINT64_MAX << BF_MAX(first - word * 64, 0) &
+							   UINT64_MAX >> BF_MAX(word * 64 + 63 - last, 0);
+}
+
+static void
+digest_entries(const BfRows *deleted, int64_t first, BfScanUnit *section)
+{
+	BfSectionEntries entries = {};
+
+	for (int32_t i = 0; i < section->ranges.n; i++)
+		add_entries(&entries, section->ranges.ranges[i].first - first,
+					section->ranges.ranges[i].last - first);
+	section->has_deleted_entries =
+		bf_rows_from(deleted, (uint64_t) first) !=
+		bf_rows_from(deleted, (uint64_t) (first + BF_LEDGER_SECTION_ENTRIES));
+	for (int64_t at = 0; section->has_deleted_entries && at < BF_LEDGER_SECTION_ENTRIES;
+		 at += BLOCK_ROWS)
+		bf_rows_clear(deleted, (uint64_t) (first + at), BLOCK_ROWS, &entries.bits[at / 64]);
+	bf_section_digest(&entries, first, section->digest);
 }
 
 BfStatus
@@ -170,13 +204,7 @@ bf_scan_ledger_sections(BfArena *a, const BfScanUnit *whole, int64_t final, bool
 		if (first >= end)
 			break;
 		part->is_ledger_section = true;
-		digest_deletes(deleted, first, step, part);
+		digest_entries(deleted, first, part);
 	}
 	return BF_OK;
-}
-
-bool
-bf_scan_section_has_deletes(const BfScanUnit *section)
-{
-	return section->deleted[0] != 0 || section->deleted[1] != 1;
 }

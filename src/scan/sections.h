@@ -44,15 +44,22 @@ extern void bf_scan_sections_digest(BfScanUnit *sections, int32_t n, const BfRow
 /* A ledger's sections begin at multiples of this number. */
 #define BF_LEDGER_SECTION_ENTRIES (4 * BF_LEDGER_BLOCK_ENTRIES)
 
+/* A set of entries of one section. */
+typedef struct BfSectionEntries
+{
+	uint64_t bits[BF_LEDGER_SECTION_ENTRIES / 64];
+} BfSectionEntries;
+
+/* Hashes the set, with the number of the section that has `any_entry`. */
+extern void
+bf_section_digest(const BfSectionEntries *entries, int64_t any_entry, uint64_t digest[2]);
 /*
- * Splits the task of a ledger into *n tasks. They are its sections below entry `final`, each with a
- * hash of its deleted entries, and perhaps one task for the rest. With `is_closed`, the last
- * section ends at `final`. *n is 0 if there is no section.
+ * Splits the task of a ledger into *n tasks. They are its sections below entry `final`, each with
+ * the digest of its entries that are not deleted, and perhaps one task for the rest. With
+ * `is_closed`, the last section ends at `final`. *n is 0 if there is no section.
  */
 extern BfStatus bf_scan_ledger_sections(BfArena *a, const BfScanUnit *whole, int64_t final,
 										bool is_closed, const BfRows *deleted, BfScanUnit **out,
 										int32_t *n, BfError *err) BF_MUST_CHECK;
-
-extern bool bf_scan_section_has_deletes(const BfScanUnit *section);
 
 #endif

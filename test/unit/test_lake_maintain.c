@@ -8,6 +8,7 @@
 #include "lake/maintain/commit_files.h"
 #include "lake/maintain/damage.h"
 #include "lake/maintain/data_files.h"
+#include "lake/maintain/file_origins.h"
 #include "lake/maintain/late_deletes.h"
 #include "lake/maintain/loaded_files.h"
 #include "lake/maintain/inputs.h"
@@ -18,6 +19,8 @@
 #include "lake/maintain/times.h"
 #include "lake/maintain/own_commits.h"
 #include "lake/maintain/warnings.h"
+#include "log/ledger/row.h"
+#include "scan/sections.h"
 #include "unit/lib/runner.h"
 #include "unit/test_iceberg_make.h"
 
@@ -459,4 +462,50 @@ TEST(maintain_places_of_rows)
 	EXPECT(places[2].row == 102 && places[2].input == 0);
 	bf_input_place_rows(&inputs, &all[1], &batch, places);
 	EXPECT(places[1].row == 4 && places[1].input == 1);
+}
+
+/* Notes n rows of the only input, from entry `first` on. */
+static void
+note_entries(BfFileOrigins *o, int64_t first, int32_t n)
+{
+	BfInputRow places[200];
+
+	for (int32_t i = 0; i < n; i++)
+		places[i] = (BfInputRow){first + i, 0};
+	REQUIRE_OK(bf_file_origins_add(o, &(BfBatch){.n_rows = n}, places, &test_err));
+}
+
+TEST(maintain_origins_have_the_digests_of_sections)
+{
+	const int64_t edge = BF_LEDGER_SECTION_ENTRIES;
+	BfInput input = {.ledger = &(BfLedgerRow){.id = 7}};
+	const BfInputs inputs = {.all = &input, .n = 1};
+	const BfScanUnit whole = {.ranges = {1, &(BfRange){edge - 100, edge + 199}}, .rows = 300};
+	const BfFileOrigin *found;
+	BfScanUnit *sections;
+	BfFileOrigins *o;
+	BfRows deleted;
+	int32_t n;
+
+	bf_rows_init(&deleted, test_arena());
+	REQUIRE_OK(bf_rows_add(&deleted, (uint64_t) edge + 70, &test_err));
+	REQUIRE_OK(bf_scan_ledger_sections(test_arena(), &whole, edge + 200, true, &deleted, &sections,
+									   &n, &test_err));
+	REQUIRE(n == 2);
+
+	REQUIRE_OK(bf_file_origins_new(test_arena(), &inputs, 50, &o, &test_err));
+	note_entries(o, edge - 100, 170);
+	note_entries(o, edge + 71, 129);
+	note_entries(o, 2 * edge, 10);	/* too few */
+	note_entries(o, 3 * edge, 100); /* in two files */
+	note_entries(o, 4 * edge, 60);
+
+	REQUIRE_OK(bf_file_origins_of_file(o, 350, &found, &n, &test_err));
+	REQUIRE(n == 2);
+	EXPECT(found[1].ledger_id == 7 && found[1].rows.first == 100 && found[1].rows.last == 298);
+	for (int i = 0; i < 2; i++)
+		EXPECT(memcmp(found[i].digest, sections[i].digest, sizeof found[i].digest) == 0);
+	REQUIRE_OK(bf_file_origins_of_file(o, 119, &found, &n, &test_err));
+	REQUIRE(n == 1);
+	EXPECT(found->entries.first == 4 * edge && found->rows.first == 59 && found->rows.last == 118);
 }

@@ -84,7 +84,7 @@ TEST(scan_cache_keys_tell_files_and_sections_apart)
 	EXPECT(same_key(&whole, &whole) && !same_key(&whole, &section));
 	EXPECT(
 		!same_key(&whole, &(BfScanUnit){.file = &(BfIceDataFile){.path = "a", .record_count = 4}}));
-	EXPECT(!same_key(&section, &(BfScanUnit){.file = &file, .n_groups = 1, .deleted = {1, 0}}));
+	EXPECT(!same_key(&section, &(BfScanUnit){.file = &file, .n_groups = 1, .digest = {1, 0}}));
 }
 
 TEST(scan_keys_come_from_the_narrowest_condition)

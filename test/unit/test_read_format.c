@@ -252,7 +252,7 @@ TEST(format_sections_need_only_the_row)
 	bf_rows_init(&deleted, test_arena());
 	REQUIRE_OK(bf_rows_add(&deleted, 10, &test_err));
 	bf_scan_sections_digest(all, n, &deleted);
-	EXPECT(all[0].deleted[0] == 0 && all[1].deleted[0] != 0 && all[2].deleted[0] == 0);
+	EXPECT(all[0].digest[0] == 0 && all[1].digest[0] != 0 && all[2].digest[0] == 0);
 	rule.rows_min = 30;
 	REQUIRE_OK(bf_scan_sections(test_arena(), &file, &whole, &rule, &all, &n, &test_err));
 	EXPECT_EQ(n, 0);

@@ -70,33 +70,39 @@ note_repeated(const Run *r, const BfCachedFile *f)
 					 1);
 }
 
-/* Leaves an entry that is KEPT in r->entry. */
+/* Appends the groups of an entry that is KEPT to r->entry. */
 static BfStatus
-look_up(Run *r, const BfCachedFile *f, Kind *out, BfError *err)
+look_up(Run *r, BfView name, Kind *out, BfError *err)
 {
 	BfStash *stash = r->how->cache->stash;
-	const BfStashKey key = {.of = f->key};
+	const BfStashKey key = {.of = name};
 	int64_t kind = UNKNOWN;
 	const int64_t length = bf_stash_get(stash, &key, 0, &kind, sizeof kind);
+	uint8_t *end;
 
 	*out = length < 0 ? UNKNOWN : (Kind) kind;
 	if (*out != KEPT)
 		return BF_OK;
-	r->entry->len = 0;
 	BF_TRY(bf_buffer_reserve(r->entry, (size_t) length, err));
-	if (bf_stash_get(stash, &key, 0, r->entry->data, (size_t) length) != length ||
-		memcmp(r->entry->data, &kind, sizeof kind) != 0)
+	end = r->entry->data + r->entry->len;
+	if (bf_stash_get(stash, &key, 0, end, (size_t) length) != length ||
+		memcmp(end, &kind, sizeof kind) != 0)
+	{
 		*out = UNKNOWN;
-	r->entry->len = (size_t) length;
+		return BF_OK;
+	}
+	memmove(end, end + sizeof kind, (size_t) length - sizeof kind);
+	r->entry->len += (size_t) length - sizeof kind;
 	return BF_OK;
 }
 
+/* Adds the groups in r->entry to the main grouping. */
 static BfStatus
 add_kept(Run *r, BfError *err)
 {
 	int64_t head[2];
 
-	for (size_t at = sizeof(int64_t); at < r->entry->len; at += (size_t) head[1])
+	for (size_t at = 0; at < r->entry->len; at += (size_t) head[1])
 	{
 		memcpy(head, r->entry->data + at, sizeof head);
 		at += sizeof head;
@@ -106,7 +112,6 @@ add_kept(Run *r, BfError *err)
 		bf_chunk_set(&r->out.chunk, r->out.lanes, (int32_t) head[0]);
 		BF_TRY(r->how->add(r->how->whole, 0, &r->out.chunk, err));
 	}
-	r->how->cache->n_answered++;
 	return BF_OK;
 }
 
@@ -139,22 +144,41 @@ consume(BfOperator *sink, int32_t slot, const BfChunk *chunk, BfError *err)
 	return r->how->add(r->how->whole, slot, chunk, err);
 }
 
+static int64_t
+entry_bytes_max(const BfGroupCache *m, const BfCachedFile *f)
+{
+	const int64_t most = m->stash_bytes / STASH_PARTS;
+
+	return f->rows < most / BYTES_PER_ROW_MAX ? f->rows * BYTES_PER_ROW_MAX : most;
+}
+
+/* Appends the groups that it reads to r->entry, with `keeps`. */
 static BfStatus
 read_file(Run *r, const BfCachedFile *f, bool keeps, BfError *err)
 {
 	BfGroupCache *m = r->how->cache;
-	const int64_t most = m->stash_bytes / STASH_PARTS;
 
-	r->entry->len = 0;
 	r->groups_left = keeps ? f->rows / ROWS_PER_GROUP_MIN : -1;
-	r->bytes_max = f->rows < most / BYTES_PER_ROW_MAX ? f->rows * BYTES_PER_ROW_MAX : most;
+	r->bytes_max = entry_bytes_max(m, f);
 	m->reading = (int32_t) (f - m->files);
 	r->how->rewind(r->how->whole);
-	BF_TRY(bf_drain(r->how->of_file, true, consume, &r->sink, err));
-	if (!keeps || (m->is_unrepeatable != NULL && *m->is_unrepeatable))
+	return bf_drain(r->how->of_file, true, consume, &r->sink, err);
+}
+
+static bool
+may_store(const BfGroupCache *m)
+{
+	return m->is_unrepeatable == NULL || !*m->is_unrepeatable;
+}
+
+static BfStatus
+read_and_store(Run *r, const BfCachedFile *f, BfError *err)
+{
+	BF_TRY(read_file(r, f, true, err));
+	if (!may_store(r->how->cache))
 		return BF_OK;
 	put(r, f, r->groups_left >= 0 ? KEPT : TOO_MANY);
-	m->n_stored += r->groups_left >= 0;
+	r->how->cache->n_stored += r->groups_left >= 0;
 	if (r->groups_left >= 0)
 		note_repeated(r, f);
 	if (r->groups_left < 0 && f->rows > r->too_many_up_to)
@@ -185,28 +209,89 @@ read_rows_before(Run *r, const BfCachedFile *f, BfError *err)
 	return BF_OK;
 }
 
+/* Puts the kept groups of the file's parts into r->entry, and notes the rows that they lack. */
+static BfStatus
+gather_parts(Run *r, BfCachedFile *f, bool *any, BfError *err)
+{
+	BfGroupCache *m = r->how->cache;
+	BfRangeSet unknown = {0};
+	const BfCachedPart *parts;
+	int64_t next = 0;
+	int32_t n;
+
+	*any = false;
+	BF_TRY(m->list_parts(m, (int32_t) (f - m->files), &parts, &n, err));
+	if (n == 0)
+		return BF_OK;
+	BF_NEW_RAW(r->out.arena, unknown.ranges, n + 1, err);
+	for (int32_t i = 0; i < n && (int64_t) r->entry->len <= m->stash_bytes; i++)
+	{
+		Kind kind;
+
+		BF_TRY(look_up(r, parts[i].key, &kind, err));
+		if (kind != KEPT)
+			continue;
+		if (parts[i].rows.first > next)
+			unknown.ranges[unknown.n++] = (BfRange){next, parts[i].rows.first - 1};
+		next = parts[i].rows.last + 1;
+	}
+	*any = next > 0;
+	if (*any && next < f->rows)
+		unknown.ranges[unknown.n++] = (BfRange){next, f->rows - 1};
+	f->unknown_rows = unknown;
+	return BF_OK;
+}
+
+/* The parts' groups are not merged. If they are too many for one entry, the next run reads the
+ * whole file, which may have fewer. */
+static BfStatus
+inherit(Run *r, const BfCachedFile *f, BfError *err)
+{
+	BfGroupCache *m = r->how->cache;
+
+	m->n_inherited++;
+	BF_TRY(add_kept(r, err));
+	r->groups_left = 0;
+	if (f->unknown_rows.n > 0)
+		BF_TRY(read_file(r, f, true, err));
+	put(r, f,
+		may_store(m) && r->groups_left >= 0 && (int64_t) r->entry->len <= entry_bytes_max(m, f)
+			? KEPT
+			: SEEN);
+	return BF_OK;
+}
+
 static BfStatus
 take_file(Run *r, BfCachedFile *f, BfError *err)
 {
+	BfGroupCache *m = r->how->cache;
 	Kind kind = TOO_MANY;
+	bool inherits = false;
 
+	r->entry->len = 0;
 	if (f->key.len > 0)
-		BF_TRY(look_up(r, f, &kind, err));
-	if (kind == UNKNOWN && is_repeated(r, f))
+		BF_TRY(look_up(r, f->key, &kind, err));
+	if (kind == UNKNOWN && !r->how->in_order && !m->adds_floats)
+		BF_TRY(gather_parts(r, f, &inherits, err));
+	if (kind == UNKNOWN && (inherits || is_repeated(r, f)))
 		kind = SEEN;
-	r->how->cache->n_noted += kind == UNKNOWN;
+	m->n_noted += kind == UNKNOWN;
 	if (kind == UNKNOWN)
 		put(r, f, SEEN);
-	else if (kind == SEEN && f->rows <= r->too_many_up_to)
+	else if (kind == SEEN && !inherits && f->rows <= r->too_many_up_to)
 		put(r, f, kind = TOO_MANY);
 	f->is_apart = kind == KEPT || kind == SEEN || takes_all_apart(r->how);
 	if (!f->is_apart)
 		return BF_OK;
 	if (r->how->in_order)
 		BF_TRY(read_rows_before(r, f, err));
-	if (kind == KEPT || kind == SEEN)
-		r->how->cache->n_idle_runs = 0;
-	return kind == KEPT ? add_kept(r, err) : read_file(r, f, kind == SEEN, err);
+	if (kind != KEPT && kind != SEEN)
+		return read_file(r, f, false, err);
+	m->n_idle_runs = 0;
+	if (kind == SEEN)
+		return inherits ? inherit(r, f, err) : read_and_store(r, f, err);
+	m->n_answered++;
+	return add_kept(r, err);
 }
 
 /* A join would read a spilled table again for each file. A reversed one has hashed the files. */

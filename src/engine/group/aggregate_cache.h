@@ -8,11 +8,15 @@
  * has just been answered for another file, so arriving rows are read once. The grouping takes kept
  * groups as states, runs its input once for each file that it takes by itself, and then once for
  * all other rows. Where their order matters, those between two such files have a run of their own.
+ *
+ * A new file inherits the kept groups of its parts, which are rows that the cache has known under
+ * another key. Only its other rows are read. That is not done where the order of rows shows, as in
+ * the last digits of a sum of floats, which must not depend on what the cache has.
  */
 #ifndef BF_ENGINE_GROUP_AGGREGATE_CACHE_H
 #define BF_ENGINE_GROUP_AGGREGATE_CACHE_H
 
-#include "base/status.h"
+#include "base/rangeset.h"
 #include "base/stash.h"
 
 /* Fewest rows of a cached file. A smaller file is scanned faster than aggregated separately. */
@@ -26,6 +30,12 @@
 
 #define BF_GROUP_CACHE_REST (-1)
 
+typedef struct BfCachedPart
+{
+	BfView key;
+	BfRange rows; /* their positions in the file */
+} BfCachedPart;
+
 typedef struct BfCachedFile
 {
 	int64_t rows;
@@ -38,6 +48,7 @@ typedef struct BfCachedFile
 	bool follows_others;
 	/* True if aggregated separately, so the scan of the remaining rows skips the file. */
 	bool is_apart;
+	BfRangeSet unknown_rows; /* if it has any, a scan of the file reads only these positions */
 } BfCachedFile;
 
 typedef struct BfGroupCache
@@ -52,6 +63,9 @@ typedef struct BfGroupCache
 	 * Lists the input's files once it has started: sets the members from `stash` to `has_threads`.
 	 */
 	BfStatus (*list)(struct BfGroupCache *m, BfError *err);
+	/* Lists the *n parts of a file that has a key, in the order of their rows. */
+	BfStatus (*list_parts)(struct BfGroupCache *m, int32_t file, const BfCachedPart **out,
+						   int32_t *n, BfError *err);
 	BfStash *stash; /* the shared-memory cache; may be NULL */
 	int64_t stash_bytes;
 	BfCachedFile *files;
@@ -74,6 +88,7 @@ typedef struct BfGroupCache
 	/* Number of consecutive executions that have neither used nor stored groups. */
 	int32_t n_idle_runs;
 	int64_t n_answered;
+	int64_t n_inherited;
 	int64_t n_stored;
 	int64_t n_noted;
 } BfGroupCache;

@@ -109,6 +109,8 @@ write_rows(BifangFileWriter *w, const BfBatch *batch, const BfInputRow *origins)
 	for (int32 row = w->spec.moves != NULL ? bf_batch_next(batch, 0) : -1; row >= 0;
 		 row = bf_batch_next(batch, row + 1))
 		bifang_moves_add_row(w->spec.moves, origins[row]);
+	if (w->spec.sections != NULL)
+		BIFANG_CALL(bf_file_origins_add, w->spec.sections, batch, origins);
 	for (int32 row = -1; w->spec.order != NULL && (row = bf_batch_next(batch, row + 1)) >= 0;)
 		BIFANG_CALL(bf_buffer_append, w->spec.order, &(int32){(int32) origins[row].row},
 					sizeof(int32));

@@ -8,6 +8,7 @@
 #include "postgres.h"
 
 #include "iceberg/commit/commit.h"
+#include "lake/maintain/file_origins.h"
 #include "lake/write/layout.h"
 #include "pg/dml/change/moves.h"
 #include "pg/table/write/choices.h"
@@ -20,9 +21,10 @@ typedef struct BifangFileWriterSpec
 	const BfFileLayout *layout;
 	BfDataPlace place;
 	int64 target_bytes;
-	BifangMoves *moves; /* is told the origin of each written row; may be NULL */
-	BfBuffer *order;	/* gets the `row` of each written row's origin, as an int32; may be NULL */
-	int n_threads;		/* that may encode beside the backend */
+	BifangMoves *moves;		 /* is told the origin of each written row; may be NULL */
+	BfFileOrigins *sections; /* likewise */
+	BfBuffer *order; /* gets the `row` of each written row's origin, as an int32; may be NULL */
+	int n_threads;	 /* that may encode beside the backend */
 	/*
 	 * True if the writer belongs to a statement. It may get rows within a subtransaction of one of
 	 * the statement's functions, so the caller says when an abort is to remove the files.

@@ -14,6 +14,7 @@
 #include "pg/dml/files/sort.h"
 #include "pg/dml/files/writer.h"
 #include "pg/maintain/damage.h"
+#include "pg/scan/source/origins.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/progress.h"
@@ -144,9 +145,10 @@ void
 bifang_pass_write_partition(BifangPass *p, const BfInput *inputs, int n)
 {
 	const BifangScratch scratch = bifang_scratch_begin("bifang partition");
+	BfFileOrigins *origins = inputs->ledger != NULL ? bifang_origins_begin(&p->inputs) : NULL;
 	BifangFileWriter *w = bifang_file_writer_new(
 		&(BifangFileWriterSpec){p->lake->table, &p->layout, p->place, p->target_bytes, p->moves,
-								.n_threads = threads_for(inputs, n)});
+								origins, .n_threads = threads_for(inputs, n)});
 	const int first_file = p->n_files;
 	BfIceNewFile file;
 
@@ -156,7 +158,11 @@ bifang_pass_write_partition(BifangPass *p, const BfInput *inputs, int n)
 	bifang_file_writer_drop_rows(w);
 	MemoryContextSwitchTo(scratch.caller);
 	while (bifang_file_writer_next(w, p->arena, &file))
+	{
 		add_file(p, inputs, &file);
+		if (origins != NULL)
+			bifang_origins_put(origins, p->lake->table, &file);
+	}
 	bifang_scratch_end(scratch);
 	p->deletes = NULL;
 	if (p->moves != NULL)

@@ -70,6 +70,13 @@ typedef struct BifangFeedCalls
 	void (*report)(const BifangOptions *o, const BifangFeedMark *mark);
 } BifangFeedCalls;
 
+/* A section of a ledger, and the positions that a flush has given its rows in a data file. */
+typedef struct BifangOrigin
+{
+	BfScanUnit section; /* it has a key, but cannot be read */
+	BfRange rows;
+} BifangOrigin;
+
 /* What a kind does whose data files never change. */
 typedef struct BifangFileCalls
 {
@@ -86,6 +93,9 @@ typedef struct BifangFileCalls
 	 * of `conditions` than it does, or its rows are being deleted; else NIL. The unit learns which
 	 * conditions on members it fulfils. A ledger has sections of its own size. */
 	List *(*sections)(BifangScan *s, BfScanUnit *u, uint32 conditions, int64 rows_min);
+	/* The known origins (BifangOrigin *) of such a unit, if the scan would get the same rows of
+	 * them. */
+	List *(*origins)(BifangScan *s, const BfScanUnit *u);
 	bool (*has_former_labels)(const BifangWorklist *w); /* see iceberg/commit/relabeled.h */
 	/* Before the first plan: treats the `followed` rows of BifangTouched * as deleted, or `all`. */
 	void (*hide)(BifangWorklist *w, const List *rows, bool all);

@@ -103,9 +103,10 @@ explain_counts(const BifangNode *n, ExplainState *es)
 	if (n->cache != NULL && n->cache->aggregate == n)
 		bifang_explain_counters("Aggregate Cache",
 								(BfNamedCounter[]){{"files answered", n->cache->core.n_answered},
+												   {"files inherited", n->cache->core.n_inherited},
 												   {"files stored", n->cache->core.n_stored},
 												   {"files noted", n->cache->core.n_noted}},
-								3, es);
+								4, es);
 	bifang_explain_count("Reversed Runs", sums.reversals, es);
 	if (sums.spilled > 0)
 		ExplainPropertyInteger("Spilled", "kB", (sums.spilled + 1023) / 1024, es);

@@ -122,7 +122,8 @@ bifang_group_cache_begin(BifangNode *aggregate, List *exprs)
 		return;
 	m->core = (BfGroupCache){.may_keep = bifang_aggregate_cache_kb > 0,
 							 .is_unrepeatable = &aggregate->engine->has_parsed_times,
-							 .list = bifang_group_cache_list};
+							 .list = bifang_group_cache_list,
+							 .list_parts = bifang_group_cache_list_parts};
 	m->aggregate = aggregate;
 	m->cxt =
 		AllocSetContextCreate(CurrentMemoryContext, "bifang aggregate cache", ALLOCSET_SMALL_SIZES);

@@ -59,9 +59,10 @@ typedef struct BifangGroupCache
 	List *thresholds;
 	/* The members below are set anew for each execution. */
 	MemoryContext cxt;
-	List *files;   /* BfScanUnit *: the task of each element of core.files */
-	List *of_file; /* for each file, its BifangCachedScan */
-	List *places;  /* for each file, its index in its scan's `units` */
+	List *files;				 /* BfScanUnit *: the task of each element of core.files */
+	List *of_file;				 /* for each file, its BifangCachedScan */
+	List *places;				 /* for each file, its index in its scan's `units` */
+	struct BifangKeying *keying; /* what the keys of the files are made of */
 } BifangGroupCache;
 
 /*
@@ -102,6 +103,10 @@ extern void bifang_group_cache_add_digest(BifangGroupCache *m, BifangFragment *f
  * Attaches the shared-memory cache, and computes the key of each file whose groups can be cached.
  */
 extern void bifang_group_cache_make_keys(BifangGroupCache *m);
+/* Lists the sections of ledgers that a file was flushed from. Implements BfGroupCache.list_parts.
+ */
+extern BfStatus bifang_group_cache_list_parts(BfGroupCache *core, int32_t file,
+											  const BfCachedPart **out, int32_t *n, BfError *err);
 
 /* ---- comparisons of a column with a time (aggregate_cache_thresholds.c) ---- */
 

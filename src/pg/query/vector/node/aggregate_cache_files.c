@@ -180,9 +180,15 @@ bifang_group_cache_units(const BifangTaskChoice *choice)
 	list.totals = (BfScanTotals){.exact = list.totals.exact};
 	for (int32 place; (place = bf_group_cache_next_task(&m->core, &tasks)) >= 0;)
 	{
-		const BfScanUnit *u = list_nth(source->units, place);
+		BfScanUnit *u = &list.units[list.n_units++];
 
-		list.units[list.n_units++] = *u;
+		*u = *(const BfScanUnit *) list_nth(source->units, place);
+		if (m->core.reading != BF_GROUP_CACHE_REST &&
+			m->core.files[m->core.reading].unknown_rows.n > 0)
+		{
+			u->ranges = m->core.files[m->core.reading].unknown_rows;
+			u->rows = bf_rangeset_count(&u->ranges);
+		}
 		bf_scan_list_count(&list, u->tier, 1, u->rows, u->bytes);
 	}
 	return list;

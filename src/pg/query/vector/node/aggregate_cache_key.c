@@ -9,8 +9,11 @@
 
 #include "base/map.h"
 #include "engine/operator/digest.h"
+#include "pg/query/executor/node.h"
 #include "pg/scan/read/kind.h"
 #include "pg/server/attempt.h"
+#include "pg/server/error.h"
+#include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
 #include "pg/server/stashes.h"
@@ -28,7 +31,7 @@ typedef struct Common
 	List *pushed; /* for each condition, its number among the pushed ones, or -1 */
 } Common;
 
-typedef struct Keying
+typedef struct BifangKeying
 {
 	BifangGroupCache *cache;
 	Common *commons;  /* at the first file of each source */
@@ -140,48 +143,78 @@ find_commons(void *keying)
 	MemoryContextSwitchTo(caller);
 }
 
-static void
-set_key(BfCachedFile *f, const Common *c, BifangScan *scan, const BfScanUnit *u, StringInfo text)
+/* Returns the key of file number i, or of `u` if that is a part of it. */
+static BfView
+key_of(const Keying *k, int32 i, const BfScanUnit *u, StringInfo text, uint64_t *question)
 {
+	const BifangCachedScan *source = list_nth(k->cache->of_file, i);
+	const Common *c = &k->commons[source->first_file];
+	BifangScan *scan = bifang_scan_of(source->ps);
 	const BifangFileCalls *files = bifang_scan_worklist(scan)->kind->files;
 	const char *digest;
 
+	bifang_group_cache_write_thresholds(text, k->cache, k->thresholds, u);
 	appendStringInfoString(text, c->path);
-	for (int i = 0; i < list_length(c->conditions); i++)
+	for (int j = 0; j < list_length(c->conditions); j++)
 	{
-		const int pushed = list_nth_int(c->pushed, i);
+		const int pushed = list_nth_int(c->pushed, j);
 
 		if (pushed < 0 || pushed >= BIFANG_FIRST_ASKED || (u->matches >> pushed & 1) == 0)
-			appendStringInfoString(text, list_nth(c->conditions, i));
+			appendStringInfoString(text, list_nth(c->conditions, j));
 	}
 	appendStringInfoChar(text, '|');
-	f->question = files->is_changing(scan, u) ? 0 : bf_hash(0, text->data, (size_t) text->len);
+	*question = files->is_changing(scan, u) ? 0 : bf_hash(0, text->data, (size_t) text->len);
 	(void) files->identify_unit(scan, u, text);
 	digest = digest_of(text);
-	f->key = (BfView){(const uint8 *) digest, (uint32) strlen(digest)};
+	return (BfView){(const uint8 *) digest, (uint32) strlen(digest)};
 }
 
 /* An error in a value may be one that the query never meets. */
 void
 bifang_group_cache_make_keys(BifangGroupCache *m)
 {
-	Keying k = {m, palloc0((Size) m->core.n_files * sizeof *k.commons)};
+	Keying *k = BIFANG_NEW(Keying, m, palloc0((Size) m->core.n_files * sizeof *k->commons));
 	StringInfo text = makeStringInfo();
 
+	m->keying = k;
 	m->core.stash =
 		!m->core.may_keep || IsInParallelMode() ? NULL : bifang_stash(BIFANG_STASH_AGGREGATES);
 	m->core.stash_bytes = (int64) Min(bifang_aggregate_cache_kb, STASH_KB_COUNTED) * 1024;
-	if (m->core.stash == NULL || bifang_attempt(find_commons, &k) != NULL)
+	if (m->core.stash == NULL || bifang_attempt(find_commons, k) != NULL)
 		return;
 	for (int32 i = 0; i < m->core.n_files; i++)
 	{
 		const BifangCachedScan *source = list_nth(m->of_file, i);
-		const Common *c = &k.commons[source->first_file];
+		BfCachedFile *f = &m->core.files[i];
 
 		CHECK_FOR_INTERRUPTS();
-		if (c->path == NULL)
-			continue;
-		bifang_group_cache_write_thresholds(text, m, k.thresholds, list_nth(m->files, i));
-		set_key(&m->core.files[i], c, source->choice.scan, list_nth(m->files, i), text);
+		if (k->commons[source->first_file].path != NULL)
+			f->key = key_of(k, i, list_nth(m->files, i), text, &f->question);
 	}
+}
+
+/* The scan may have stopped after an earlier file, but it keeps its list of tasks. */
+static void
+find_parts(const BifangGroupCache *m, int32 i, const BfCachedPart **out, int32 *n)
+{
+	MemoryContext caller = MemoryContextSwitchTo(m->cxt);
+	BifangScan *scan = bifang_scan_of(((const BifangCachedScan *) list_nth(m->of_file, i))->ps);
+	const List *origins =
+		bifang_scan_worklist(scan)->kind->files->origins(scan, list_nth(m->files, i));
+	BfCachedPart *parts = palloc(sizeof *parts * (Size) list_length(origins));
+	StringInfo text = origins != NIL ? makeStringInfo() : NULL;
+
+	*out = parts;
+	*n = 0;
+	bifang_foreach (const BifangOrigin, o, origins)
+		parts[(*n)++] =
+			(BfCachedPart){key_of(m->keying, i, &o->section, text, &(uint64_t){0}), o->rows};
+	MemoryContextSwitchTo(caller);
+}
+
+BfStatus
+bifang_group_cache_list_parts(BfGroupCache *core, int32_t file, const BfCachedPart **out,
+							  int32_t *n, BfError *err)
+{
+	return BIFANG_GUARD(find_parts((BifangGroupCache *) core, file, out, n), err);
 }

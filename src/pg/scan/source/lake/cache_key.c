@@ -13,6 +13,7 @@
 #include "pg/catalog/log/segment_cache.h"
 #include "pg/scan/read/stored_rows.h"
 #include "pg/scan/read/unit.h"
+#include "pg/scan/source/origins.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "scan/cache_key.h"
@@ -30,18 +31,23 @@ bifang_lake_identify_columns(const BifangScan *s, StringInfo key)
 	bifang_arena_free(a);
 }
 
+/* Does the query read a column that tells where a row is? */
+static bool
+shows_places(const BifangScan *s)
+{
+	for (const BifangColumn *c = s->cols.list; c < s->cols.list + s->cols.n; c++)
+		if (c->kind == BIFANG_FROM_META)
+			return true;
+	return s->slice.ctids != NULL;
+}
+
+/* The path tells the tier too. */
 static void
 identify_ledger_section(const BifangScan *s, const BfScanUnit *u, StringInfo key)
 {
-	const BfScanLedger *l = bf_scan_pins_ledger(s->work->pins, u->ledger_id);
-	const BifangCacheKey identity = bifang_ledger_identity(l->id, l->created_at);
-	BfArena *a = bifang_arena(CurrentMemoryContext, "cache key", BIFANG_ARENA_MAX_SCAN);
-	BfBuffer *bytes = BIFANG_RESULT(BfBuffer *, bf_buffer_new, a, MaxAllocSize / 2);
-
-	BIFANG_CALL(bf_scan_key_of_ledger_section, u, bytes);
-	appendBinaryStringInfo(key, (const char *) &identity, sizeof identity);
-	appendBinaryStringInfo(key, (const char *) bytes->data, (int) bytes->len);
-	bifang_arena_free(a);
+	appendBinaryStringInfo(key, (const char *) u->digest, sizeof u->digest);
+	if (shows_places(s))
+		appendStringInfoString(key, u->path);
 }
 
 /* Notes the conditions on ranges that all rows of a section fulfil, as far as the column cache has
@@ -72,6 +78,18 @@ find_windows(const BifangScan *s, BfArena *a, const BfScanLedger *l, BfScanUnit 
 	}
 }
 
+/* Completes the first sections of `all`, which know only their entries so far. */
+static void
+describe_sections(const BifangScan *s, BfArena *a, const BfScanLedger *l, BfScanUnit *all, int32 n)
+{
+	const BifangCacheKey identity = bifang_ledger_identity(l->id, l->created_at);
+
+	for (BfScanUnit *u = all; u < all + n && u->is_ledger_section; u++)
+		for (int i = 0; i < 2; i++)
+			u->digest[i] ^= identity.words[i];
+	find_windows(s, a, l, all, n);
+}
+
 /* The sections are in the current memory context. Look-ups read less than one of them, a load is
  * data files by another name, and another server's ledgers have no identity here. */
 static List *
@@ -93,7 +111,7 @@ ledger_sections(BifangScan *s, const BfScanUnit *u)
 	BIFANG_CALL(bf_scan_ledger_sections, a, u, l->committed,
 				l->place == BF_SCAN_IN_FILE && l->committed == l->end, &deleted, &all, &n);
 	if (n > 0)
-		find_windows(s, a, l, all, n);
+		describe_sections(s, a, l, all, n);
 	for (int32 i = 0; i < n; i++)
 		sections = lappend(sections, &all[i]);
 	return sections;
@@ -105,7 +123,7 @@ bifang_lake_is_changing(BifangScan *s, const BfScanUnit *u)
 	const BifangLakeWork *lake = bifang_lake_work(s->work);
 
 	if (u->is_ledger_section)
-		return bf_scan_section_has_deletes(u);
+		return u->has_deleted_entries;
 	return bifang_taken_touches(lake->taken, bifang_source_of_file(lake->point.table, u->path));
 }
 
@@ -174,4 +192,41 @@ List *
 bifang_lake_sections(BifangScan *s, BfScanUnit *u, uint32 conditions, int64 rows_min)
 {
 	return u->ledger_id >= 0 ? ledger_sections(s, u) : file_sections(s, u, conditions, rows_min);
+}
+
+/* The ledger may be gone. The column cache has no block that was not committed. */
+static BifangOrigin *
+origin_of(const BifangScan *s, BfArena *a, BfFileOrigin *is)
+{
+	const BfScanLedger l = {
+		.id = is->ledger_id, .created_at = is->ledger_created_at, .committed = PG_INT64_MAX};
+	BifangOrigin *o = BIFANG_NEW(BifangOrigin,
+								 {.ledger_id = l.id,
+								  .ranges = {1, &is->entries},
+								  .is_ledger_section = true,
+								  .digest = {is->digest[0], is->digest[1]}},
+								 is->rows);
+
+	describe_sections(s, a, &l, &o->section, 1);
+	return o;
+}
+
+List *
+bifang_lake_origins(BifangScan *s, const BfScanUnit *u)
+{
+	BfFileOrigin *stored;
+	List *origins = NIL;
+	BfArena *a;
+	int32 n;
+
+	if (u->file == NULL || u->n_groups > 0 || bf_ice_n_deletes(u->file) > 0 || shows_places(s))
+		return NIL;
+	n = bifang_origins_get(bifang_lake_work(s->work)->point.table, u->file, &stored);
+	if (n == 0 || bifang_lake_is_changing(s, u))
+		return NIL;
+	a = bifang_arena(CurrentMemoryContext, "origins", BIFANG_ARENA_MAX_SCAN);
+	for (int32 i = 0; i < n; i++)
+		origins = lappend(origins, origin_of(s, a, &stored[i]));
+	bifang_arena_free(a);
+	return origins;
 }

@@ -161,6 +161,7 @@ extern void bifang_lake_report_time_travel(const BifangPoint *p, const BifangOpt
 
 /* cache_key.c */
 extern List *bifang_lake_sections(BifangScan *s, BfScanUnit *u, uint32 conditions, int64 rows_min);
+extern List *bifang_lake_origins(BifangScan *s, const BfScanUnit *u);
 extern void bifang_lake_identify_columns(const BifangScan *s, StringInfo key);
 extern bool bifang_lake_identify_unit(BifangScan *s, const BfScanUnit *u, StringInfo key);
 extern bool bifang_lake_is_changing(BifangScan *s, const BfScanUnit *u);

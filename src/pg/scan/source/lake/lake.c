@@ -383,6 +383,7 @@ static const BifangFileCalls file_calls = {
 	.identify_unit = bifang_lake_identify_unit,
 	.is_changing = bifang_lake_is_changing,
 	.sections = bifang_lake_sections,
+	.origins = bifang_lake_origins,
 	.rows_left = bifang_lake_rows_left,
 	.has_former_labels = has_former_labels,
 };

@@ -123,7 +123,7 @@ open_file(BifangScan *s, BfArena *a, const BfScanUnit *u)
 	*constants = (BfConstants){f->n_constants, f->constant_ids, f->constants};
 	projection = unit_projection(s, a, u);
 	filter = bifang_scan_row_filter(s, a, s->pred.tree, n_fields, deletes);
-	if (is_looked_up(s, u))
+	if (u->ranges.n > 0)
 	{
 		filter.rows = &u->ranges;
 		filter.cache = NULL;
@@ -272,7 +272,7 @@ bifang_lake_announce_unit(BifangScan *s, BfArena *a, const BfScanUnit *u, int64 
 	BfRowFilter filter = {.prune = s->pred.prune};
 	const BfFileRead read = {.projection = &projection, .constants = &constants, .filter = &filter};
 
-	if (bf_file_format_of(f)->row_groups == NULL || is_looked_up(s, u) || u->n_groups > 0)
+	if (bf_file_format_of(f)->row_groups == NULL || u->ranges.n > 0 || u->n_groups > 0)
 		return BF_OK;
 	BF_TRY(bf_scan_pred_below(a, s->pred.tree, s->work->schema->n_fields, &filter.pred, err));
 	BF_TRY(bifang_unit_open(s->work, a, u, NULL, &file, err));
