@@ -133,25 +133,24 @@ bifang_do_update_done(BifangDoUpdate *d, TupleTableSlot *row, bool is_updated);
 
 /* ---- keeping the primary key unique (unique.c) ---- */
 
-/*
- * Takes the key's short-term lock once no other transaction inserts or deletes a row of it, and
- * returns the positions of its rows, as BifangKeyPlace *. `newest` is the statement's own entry of
- * the key, and may be NULL.
- */
-extern List *bifang_keys_latch(BifangKeyIndex *x, const BfPkKey *key, BifangKeyEntry *newest);
-/* Releases the key's latch, and then waits for transaction `running`, if that is valid. */
-extern void bifang_keys_unlatch(const BifangKeyIndex *x, const BfPkKey *key, TransactionId running);
-
-/* State shared by unique.c, which checks single rows, and upsert_set.c. */
+/* A buffered row of a table with partitions. */
+typedef struct BifangClaimedKey
+{
+	BfPkKey key;
+	ItemPointerData tid;
+	int64 ledger_id;
+	int64 entry;
+	TransactionId placer; /* the subtransaction that has given the key its place */
+} BifangClaimedKey;
 
 /* The key index's bookkeeping for the rows in the statement's write buffer. */
 typedef struct BifangBuffered
 {
 	int32 n;
 	int64 first_entry; /* the first buffered row's entry, if the table has no partitions */
-	/* Index entries (Claim *) of the buffered rows, if the table has partitions. */
+	/* Index entries (BifangClaimedKey *) of the buffered rows, if the table has partitions. */
 	List *claims;
-	/* Index entries (Claim *) whose row positions were set in another subtransaction. */
+	/* Index entries (BifangClaimedKey *) whose row positions were set in another subtransaction. */
 	List *placed;
 	bool replaces[BF_BATCH_ROWS];
 } BifangBuffered;
@@ -167,7 +166,7 @@ typedef struct BifangNeighbours
 	uint64 members;
 	int64 ledger_id; /* BIFANG_KEY_UNPLACED if the table has partitions */
 	int64 first_entry;
-	struct Claim *claims[BF_PK_GROUP_KEYS]; /* of the rows, if the table has partitions */
+	BifangClaimedKey *claims[BF_PK_GROUP_KEYS]; /* of the rows, if the table has partitions */
 	Datum *values;		  /* the key's columns of each row, for an error message */
 	MemoryContext cxt;	  /* has `values`; NULL before the first neighbour */
 	TransactionId placer; /* the subtransaction that has made the entries */
@@ -220,6 +219,35 @@ extern void bifang_guard_open(BifangGuard *u);
 extern void bifang_guard_close(BifangGuard *u, bool has_changed);
 /* Encodes the slot's key. Returns a column of the key that is NULL, or else InvalidAttrNumber. */
 extern AttrNumber bifang_guard_key(BifangGuard *u, const TupleTableSlot *slot, BfPkKey *out);
+/* Raises 23505 for the slot's key, or 40001 if the other row may be a moved one. */
+extern void bifang_guard_refuse_duplicate(const BifangGuard *u, const TupleTableSlot *slot);
+
+/* ---- searching a key (search.c) ---- */
+
+/* Returns the number by which the key's group is locked. */
+extern uint32 bifang_keys_group_hash(const BfPkKey *key);
+/* Takes the key's short-term lock, without a search. */
+extern void bifang_keys_latch_only(const BifangKeyIndex *x, const BfPkKey *key);
+/*
+ * Takes the key's short-term lock once no other transaction inserts or deletes a row of it, and
+ * returns the positions of its rows, as BifangKeyPlace *. `newest` is the statement's own entry of
+ * the key, and may be NULL.
+ */
+extern List *bifang_keys_latch(BifangKeyIndex *x, const BfPkKey *key, BifangKeyEntry *newest);
+/* Releases the key's latch, and then waits for transaction `running`, if that is valid. */
+extern void bifang_keys_unlatch(const BifangKeyIndex *x, const BfPkKey *key, TransactionId running);
+/* Returns the rows that have the key, which is latched then. The entry of a row that is gone is
+ * removed, unless the transaction's snapshot may show the row. */
+extern List *bifang_guard_search(BifangGuard *u, const BfPkKey *key);
+
+/* ---- the rows that a search has found (found_rows.c) ---- */
+
+/* Returns the statement's snapshot. */
+extern Snapshot bifang_guard_snapshot(const BifangGuard *u);
+/* Has this very statement added the row, and not a trigger or another part of WITH? */
+extern bool bifang_guard_has_added(const BifangGuard *u, const BifangKeyPlace *p);
+/* Can another transaction have added the row since the index was opened? */
+extern bool bifang_guard_may_be_late(const BifangGuard *u, const BifangKeyPlace *p);
 /*
  * Raises if an upsert may not act on the existing rows of one key (BifangKeyPlace *): DO UPDATE
  * would affect a row twice, or the transaction's snapshot does not show a row.
@@ -229,6 +257,33 @@ extern void bifang_guard_check_found(BifangGuard *u, const List *rows);
 extern void bifang_guard_refuse_repeat(void) BIFANG_NORETURN;
 /* Raises if the row cannot be deleted, or replaced. */
 extern void bifang_guard_check_taken(BifangGuard *u, const BifangKeyPlace *p, bool is_replaced);
+
+/* ---- the entries of buffered rows (buffered_rows.c) ---- */
+
+/* Counts the row as buffered, and gets its place. Returns its claim if that is not known yet. */
+extern BifangClaimedKey *bifang_guard_buffer_row(BifangGuard *u, const BfPkKey *key, bool replaces,
+												 int64 *ledger_id, int64 *entry);
+/* Adds an entry of a latched key. With `repeats`, the statement remembers it. */
+extern ItemPointerData bifang_guard_put_entry(BifangGuard *u, const BfPkKey *key, int64 ledger_id,
+											  int64 entry, bool repeats);
+/* Does both for the next row. */
+extern void bifang_guard_make_entry(BifangGuard *u, const BfPkKey *key, bool replaces);
+/* Returns the entry that the statement remembers for the key, or NULL. */
+extern BifangKeyEntry *bifang_guard_newest(const BifangGuard *u, const BfPkKey *key);
+/* Takes note that the buffer is written out. Implements BifangKeyGuard.written. */
+extern void bifang_guard_note_written(BifangKeyGuard *guard, int64 ledger_id, int64 first,
+									  const int32 *order, int32 n);
+/* Replaces the claims of written rows by entries with their places. */
+extern void bifang_guard_place_claims(BifangGuard *u);
+
+/* ---- rows that share an entry (neighbours.c) ---- */
+
+/* May the next row, which has this key, wait for a shared entry? */
+extern bool bifang_neighbours_may_take(BifangGuard *u, const BfPkKey *key);
+extern void bifang_neighbours_add(BifangGuard *u, const BfPkKey *key, const TupleTableSlot *slot);
+/* Makes the entry of the rows that wait. Raises if another transaction has taken one of their keys.
+ */
+extern void bifang_neighbours_enter(BifangGuard *u);
 
 /* ---- matching an upsert's proposed rows with old rows (upsert_set.c) ---- */
 
