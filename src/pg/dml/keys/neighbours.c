@@ -122,21 +122,32 @@ may_put_off_entries(const Guard *u)
 		   u->rri->ri_TrigDesc == NULL && u->rri->ri_RootResultRelInfo == NULL;
 }
 
+static bool
+follows_closely(const BfPkKey *last, const BfPkKey *key)
+{
+	return bf_pk_share_group(last, key) && bf_pk_compare(last, key) < 0 &&
+		   bf_pk_group_number(key) - bf_pk_group_number(last) <= NEIGHBOUR_DISTANCE_MAX;
+}
+
+/* A key that follows none is likely to get neighbours if it is the statement's first, or if the
+ * keys before it had some. Else its search would be in vain. */
 bool
 bifang_neighbours_may_take(Guard *u, const BfPkKey *key)
 {
 	BifangNeighbours *g = &u->neighbours;
-	int distance;
 
-	if (!may_put_off_entries(u) || !bf_pk_share_group(&g->last, key) ||
-		bf_pk_compare(&g->last, key) >= 0)
-	{
-		g->is_searched = false;
+	if (!may_put_off_entries(u))
 		return false;
+	if (!follows_closely(&g->last, key))
+	{
+		const bool is_promising = g->last.len == 0 || g->n > 1;
+
+		bifang_neighbours_enter(u);
+		g->is_searched = false;
+		if (!is_promising)
+			return false;
 	}
-	distance = bf_pk_group_number(key) - bf_pk_group_number(&g->last);
-	if (distance > NEIGHBOUR_DISTANCE_MAX || GetCurrentSubTransactionId() != u->subid ||
-		!bifang_modify_writes_alone(u->modify, false) ||
+	if (GetCurrentSubTransactionId() != u->subid || !bifang_modify_writes_alone(u->modify, false) ||
 		!bifang_key_entries_can_share(u->index->entries))
 		return false;
 	if (!g->is_searched)

@@ -232,8 +232,8 @@ try_update(Guard *u, const BifangKeyPlace *p, TupleTableSlot **row)
 	return false;
 }
 
-/* Returns whether the key had a row. If not, the key is latched. */
-static bool
+/* Returns the number of rows that had the key. If there is none, the key is latched. */
+static int
 update_row(Guard *u, const BfPkKey *key, TupleTableSlot **row)
 {
 	List *rows;
@@ -242,13 +242,26 @@ update_row(Guard *u, const BfPkKey *key, TupleTableSlot **row)
 	{
 		rows = bifang_guard_search(u, key);
 		if (rows == NIL)
-			return false;
+			return 0;
 		bifang_keys_unlatch(u->index, key, InvalidTransactionId);
 		bifang_guard_check_found(u, rows);
 	} while (!try_update(u, linitial(rows), row));
 	InstrCountTuples2(&u->do_update->node->ps, 1);
 	InstrCountFiltered1(&u->do_update->node->ps, *row == NULL);
-	return true;
+	return list_length(rows);
+}
+
+/* Latches a key whose only row this statement has just taken, and returns the rows that have it
+ * now. That row has kept other writers from the key, so there are none. Only a load makes its
+ * entries before it looks. */
+static List *
+search_taken_key(Guard *u, const BfPkKey *key)
+{
+	bifang_keys_latch_only(u->index, key);
+	if (bifang_key_index_late_runs(u->index) == NIL)
+		return NIL;
+	bifang_keys_unlatch(u->index, key, InvalidTransactionId);
+	return bifang_guard_search(u, key);
 }
 
 /* ---- the statement ---- */
@@ -316,10 +329,18 @@ admit_alone(Guard *u, BfPkKey key, TupleTableSlot *slot)
 		rows = bifang_guard_search(u, &key);
 	else if (u->do_update == NULL)
 		replaces = take_rows(u, &key, slot);
-	else if ((replaces = update_row(u, &key, &slot)) && slot != NULL)
+	else
 	{
-		key = needed_key(u, slot);
-		rows = bifang_guard_search(u, &key);
+		const BfPkKey old_key = key;
+		const int n_old = update_row(u, &key, &slot);
+
+		replaces = n_old > 0;
+		if (replaces && slot != NULL)
+		{
+			key = needed_key(u, slot);
+			rows = n_old == 1 && bf_pk_compare(&key, &old_key) == 0 ? search_taken_key(u, &key)
+																	: bifang_guard_search(u, &key);
+		}
 	}
 	if (slot != NULL && rows == NIL)
 		bifang_guard_make_entry(u, &key, replaces);

@@ -17,6 +17,9 @@
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 
+/* Looking for the next entry costs several searches, and pays only after so many in vain. */
+#define MISSES_MIN 4
+
 typedef struct Cursor
 {
 	const BifangKeyRun *run;
@@ -44,6 +47,7 @@ struct BifangKeyWalk
 	int n_cursors;
 	BfPkKey next_entry; /* no entry has a key between the last wanted one and this */
 	bool has_entries;
+	int64 n_misses; /* of the last keys, which had no entry */
 	List *touched;
 	BfArena *arena;
 	BfMap gone; /* a source's key -> Gone * */
@@ -175,7 +179,8 @@ add_of_entries(BifangKeyWalk *w, const BfPkKey *key)
 	List *places = NIL;
 
 	MemoryContextSwitchTo(caller);
-	if (entries == NIL)
+	w->n_misses = entries == NIL ? w->n_misses + 1 : 0;
+	if (w->n_misses >= MISSES_MIN)
 	{
 		w->next_entry = *key;
 		w->has_entries = bifang_key_entries_next(x->entries, &w->next_entry, w->snap, except);
