@@ -59,6 +59,7 @@ static void
 plain_runs(BfRecordIter single, int32_t step)
 {
 	BfView values[64];
+	int64_t times[64];
 	BfRecord r;
 	BfError err;
 	bool more;
@@ -67,12 +68,12 @@ plain_runs(BfRecordIter single, int32_t step)
 	{
 		BfRecordIter plain = single;
 		int64_t first = single.header.base_offset + single.delta_min;
-		int32_t n = bf_records_plain(&plain, first, step, values);
+		int32_t n = bf_records_plain(&plain, first, step, values, times);
 
 		for (int32_t i = 0; i < n; i++)
 		{
 			FUZZ_CHECK(bf_records_next(&single, &r, &more, &err) == BF_OK && more);
-			FUZZ_CHECK(r.offset == first + i && r.timestamp == single.header.base_timestamp);
+			FUZZ_CHECK(r.offset == first + i && r.timestamp == times[i]);
 			FUZZ_CHECK(r.value.ptr == values[i].ptr && r.value.len == values[i].len);
 		}
 		FUZZ_CHECK(plain.cursor.pos == single.cursor.pos && plain.n_left == single.n_left &&

@@ -417,7 +417,7 @@ doubled(const uint8_t **p)
 }
 
 int32_t
-bf_records_plain(BfRecordIter *it, int64_t first, int32_t n_max, BfView *values)
+bf_records_plain(BfRecordIter *it, int64_t first, int32_t n_max, BfView *values, int64_t *times)
 {
 	const uint8_t *record = it->cursor.pos;
 	const uint8_t *end = it->cursor.end;
@@ -426,26 +426,30 @@ bf_records_plain(BfRecordIter *it, int64_t first, int32_t n_max, BfView *values)
 
 	n_max = n_max < it->n_left ? n_max : it->n_left;
 	if (delta < it->delta_min || n_max - 1 > it->header.last_offset - first ||
-		it->header.log_append_time)
+		it->header.log_append_time || it->header.base_timestamp > INT64_MAX - UINT16_MAX)
 		return 0;
 	for (; n < n_max && end - record >= 16; n++)
 	{
 		const uint8_t *p = record;
 		size_t length = doubled(&p);
 		const uint8_t *next;
+		size_t elapsed;
 		size_t value_length;
 
-		if (length / 2 > (size_t) (end - p) || p[1] != 0)
+		if (length / 2 > (size_t) (end - p))
 			break;
 		next = p + length / 2;
-		p += 2;
+		p++;
+		elapsed = doubled(&p);
 		if (doubled(&p) != 2 * (size_t) (delta + n) || *p++ != 1)
 			break;
 		value_length = doubled(&p);
-		if ((length | value_length) % 2 != 0 || (int64_t) (value_length / 2) + 1 != next - p ||
-			next[-1] != 0)
+		if ((length | elapsed | value_length) % 2 != 0 ||
+			(int64_t) (value_length / 2) + 1 != next - p || next[-1] != 0)
 			break;
 		values[n] = (BfView){p, (uint32_t) (value_length / 2)};
+		if (times != NULL)
+			times[n] = it->header.base_timestamp + (int64_t) (elapsed / 2);
 		record = next;
 	}
 	BF_ASSERT(record <= end);

@@ -117,9 +117,11 @@ typedef struct BfRecordColumns
 extern BfStatus bf_records_columns(BfRecordIter *it, BfRecordColumns *c, int32_t n_max, int32_t *n,
 								   BfError *err) BF_MUST_CHECK;
 /* The values of records as ledgers have them, for as long as such follow: offsets from `first` on
- * without a gap, no key, no headers, the batch's first time, and less than 8 KiB. How many, at most
- * n_max; the one that it stops at is for bf_records_next. */
-extern int32_t bf_records_plain(BfRecordIter *it, int64_t first, int32_t n_max, BfView *values);
+ * without a gap, no key, no headers, a time within eight seconds after the batch's first, and less
+ * than 8 KiB. How many, at most n_max; the one that it stops at is for bf_records_next. `times` may
+ * be NULL. */
+extern int32_t
+bf_records_plain(BfRecordIter *it, int64_t first, int32_t n_max, BfView *values, int64_t *times);
 /* Next header of a record; advances *rest, which is empty after the last one. */
 extern BfStatus bf_record_header(BfView *rest, BfView *key, BfView *value, bool *value_null,
 								 BfError *err) BF_MUST_CHECK;

@@ -242,7 +242,8 @@ add_batch(Update *u, const BfBatchHeader *h, const uint8_t *batch, int64_t posit
 	for (int32_t left = h->n_records, n; left > 0; left -= n)
 	{
 		n = left < BF_KEY_ROWS_AT_ONCE ? left : BF_KEY_ROWS_AT_ONCE;
-		for (int32_t i = bf_records_plain(&it, m->first + m->n_entries, n, u->rows); i < n; i++)
+		for (int32_t i = bf_records_plain(&it, m->first + m->n_entries, n, u->rows, NULL); i < n;
+			 i++)
 		{
 			BfRecord r;
 			bool more;

@@ -200,7 +200,6 @@ static int32_t
 take_plain(BfiLedgerReader *r, int32_t at, int32_t end)
 {
 	const int64_t first = r->want.expected;
-	const int64_t time = r->log_batch.records.header.base_timestamp;
 	int64_t wanted;
 	int32_t n;
 
@@ -208,12 +207,11 @@ take_plain(BfiLedgerReader *r, int32_t at, int32_t end)
 		return 0;
 	wanted = r->want.ranges->ranges[r->want.range].last - first + 1;
 	n = bf_records_plain(&r->log_batch.records, first,
-						 wanted < end - at ? (int32_t) wanted : end - at, r->rows.values + at);
+						 wanted < end - at ? (int32_t) wanted : end - at, r->rows.values + at,
+						 r->projection->want_entry ? r->rows.timestamps + at : NULL);
 	BF_ASSERT(n <= wanted);
 	for (int32_t i = 0; i < n; i++)
 		r->rows.entries[at + i] = first + i;
-	for (int32_t i = 0; r->projection->want_entry && i < n; i++)
-		r->rows.timestamps[at + i] = time;
 	if (n > 0)
 		bfi_ledger_advance(r, n);
 	return n;
