@@ -93,8 +93,8 @@ typedef struct BifangFileCalls
 	 * of `conditions` than it does, or its rows are being deleted; else NIL. The unit learns which
 	 * conditions on members it fulfils. A ledger has sections of its own size. */
 	List *(*sections)(BifangScan *s, BfScanUnit *u, uint32 conditions, int64 rows_min);
-	/* The known origins (BifangOrigin *) of such a unit, if the scan would get the same rows of
-	 * them. */
+	/* The known origins (BifangOrigin *) of such a unit. NIL if it has deletes, or if the query
+	 * shows where its rows are. */
 	List *(*origins)(BifangScan *s, const BfScanUnit *u);
 	bool (*has_former_labels)(const BifangWorklist *w); /* see iceberg/commit/relabeled.h */
 	/* Before the first plan: treats the `followed` rows of BifangTouched * as deleted, or `all`. */

@@ -218,6 +218,7 @@ bifang_scan_read_file(BifangScan *s, BfArena *a, const BfScanUnit *u, const BfOp
 	BfRowFilter once = *read.filter;
 
 	Assert(u->piece >= 0 && u->piece < u->pieces);
+	Assert(s->open.kept == NULL || once.rows == NULL);
 	read.verify_checksums = s->options.verify_checksums;
 	read.piece = (BfFlatPiece){u->piece, u->pieces, u->bytes};
 	read.kept = s->open.kept;

@@ -17,7 +17,7 @@
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 
-/* Looking for the next entry costs several searches, and pays only after so many in vain. */
+/* Looking for the next entry costs several searches, so it waits for this many missing keys. */
 #define MISSES_MIN 4
 
 typedef struct Cursor

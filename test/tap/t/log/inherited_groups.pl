@@ -41,6 +41,7 @@ my $groups = 'SELECT k, count(*), sum(i) FROM %s GROUP BY 1 ORDER BY 1';
 my $filtered = 'SELECT count(*), max(i) FROM %s WHERE k IN (2, 3) AND i <> 135004';
 my $tiers = 'SELECT tier, count(*) FROM %s GROUP BY 1';
 my $floats = 'SELECT sum(1 / (i + 1)::float8) FROM %s';
+my $rescans = 'SELECT (SELECT count(*) FROM %s WHERE k <> g) FROM generate_series(0, 6) g';
 sub window { return "SELECT sum(i) FROM %s WHERE ts > timestamp '2026-01-01' - interval '$_[0] s'"; }
 
 create();
@@ -72,6 +73,12 @@ like(plan_of($groups), qr/files inherited=1.*rows decoded=74389\b/s, 'a section 
 agrees('deleted rows stay away', $groups);
 sql('DELETE FROM h WHERE i = 70002; DELETE FROM e WHERE i = 70002');
 agrees('also those that are deleted after the flush', $filtered);
+
+create();
+sql(rows(0, 130000));
+warm($rescans, $rescans);
+sql($flush);
+agrees('the rescan cache, which has whole row groups, does not add the inherited rows again', $rescans);
 
 create(q{partition_by 'day(ts)'});
 sql(rows(0, 200000));

@@ -41,7 +41,7 @@ shows_places(const BifangScan *s)
 	return s->slice.ctids != NULL;
 }
 
-/* The path tells the tier too. */
+/* The key outlives an offload and a flush, unless the query can tell where the rows are. */
 static void
 identify_ledger_section(const BifangScan *s, const BfScanUnit *u, StringInfo key)
 {
@@ -194,7 +194,8 @@ bifang_lake_sections(BifangScan *s, BfScanUnit *u, uint32 conditions, int64 rows
 	return u->ledger_id >= 0 ? ledger_sections(s, u) : file_sections(s, u, conditions, rows_min);
 }
 
-/* The ledger may be gone. The column cache has no block that was not committed. */
+/* The ledger's row may be gone, so its committed end is unknown. No limit is needed, because the
+ * column cache has only committed blocks. */
 static BifangOrigin *
 origin_of(const BifangScan *s, BfArena *a, BfFileOrigin *is)
 {

@@ -81,6 +81,13 @@ is_looked_up(const BifangScan *s, const BfScanUnit *u)
 	return bifang_lake_work(s->work)->by_key && u->ranges.n > 0;
 }
 
+/* Are only some positions of a data file read, for the key's index or for the aggregate cache? */
+static bool
+has_chosen_rows(const BfScanUnit *u)
+{
+	return u->file != NULL && u->ranges.n > 0;
+}
+
 /* The unit's rows that don't count; NULL = all do. */
 static BfDeletes *
 deletes_of(BifangScan *s, BfArena *a, const BfScanUnit *u)
@@ -123,7 +130,7 @@ open_file(BifangScan *s, BfArena *a, const BfScanUnit *u)
 	*constants = (BfConstants){f->n_constants, f->constant_ids, f->constants};
 	projection = unit_projection(s, a, u);
 	filter = bifang_scan_row_filter(s, a, s->pred.tree, n_fields, deletes);
-	if (u->ranges.n > 0)
+	if (has_chosen_rows(u))
 	{
 		filter.rows = &u->ranges;
 		filter.cache = NULL;
@@ -232,7 +239,7 @@ bifang_lake_rows_left(BifangScan *s, const BfScanUnit *u, BifangSource *file)
 	int64 left;
 
 	*file = source_of(s, u);
-	if (f->equality.n > 0 || is_looked_up(s, u))
+	if (f->equality.n > 0 || has_chosen_rows(u))
 		return -1;
 	a = bifang_arena(CurrentMemoryContext, "deleted rows", BIFANG_ARENA_MAX_SCAN);
 	gone = bifang_lake_deleted_rows(s, a, u);
@@ -248,7 +255,7 @@ bifang_lake_open_unit(BifangScan *s, BfArena *a, BfScanUnit *u)
 	bool loaded = u->tier == BF_SCAN_OFFLOAD && bf_is_load_file(u->path);
 
 	s->open.source = source_of(s, u);
-	if (!loaded && !is_looked_up(s, u) &&
+	if (!loaded && !is_looked_up(s, u) && !has_chosen_rows(u) &&
 		(u->tier == BF_SCAN_PARQUET || !bifang_scan_stays_by_key(s)))
 		bifang_scan_keep(s, u, &u->part, sizeof u->part);
 	if (u->tier == BF_SCAN_PARQUET)
@@ -272,7 +279,7 @@ bifang_lake_announce_unit(BifangScan *s, BfArena *a, const BfScanUnit *u, int64 
 	BfRowFilter filter = {.prune = s->pred.prune};
 	const BfFileRead read = {.projection = &projection, .constants = &constants, .filter = &filter};
 
-	if (bf_file_format_of(f)->row_groups == NULL || u->ranges.n > 0 || u->n_groups > 0)
+	if (bf_file_format_of(f)->row_groups == NULL || has_chosen_rows(u) || u->n_groups > 0)
 		return BF_OK;
 	BF_TRY(bf_scan_pred_below(a, s->pred.tree, s->work->schema->n_fields, &filter.pred, err));
 	BF_TRY(bifang_unit_open(s->work, a, u, NULL, &file, err));
