@@ -26,6 +26,8 @@ step o1		{ SELECT files, rows FROM bifang.optimize('t'); }
 step c1		{ COMMIT; }
 step a1		{ ROLLBACK; }
 step r1		{ SELECT count(*), sum(id), parquet() FROM t; }
+step x1		{ DELETE FROM t WHERE id = 1; }
+step y1		{ DELETE FROM t WHERE id = 2; }
 step k1		{ SELECT count(*) FROM bifang.check('t'); }
 
 session s2
@@ -39,6 +41,10 @@ step d2		{ DECLARE c CURSOR FOR SELECT count(*), sum(id) FROM t; }
 step f2		{ FETCH c; }
 step r2		{ SELECT count(*), sum(id) FROM t; }
 step c2		{ COMMIT; }
+
+session s3
+step m3		{ BEGIN; SELECT bifang.roll('t'); }
+step c3		{ COMMIT; }
 
 # Writers go on; their rows are not among those that move.
 permutation b1 o1 i2 c1 r1 k1
@@ -55,3 +61,5 @@ permutation b2 d2 o1 f2 c2 r2
 # An old snapshot does not work on what changed since.
 permutation rr2 o1 o2 c2 k1
 permutation rr2 i2 m2 o1 c2 k1
+# Who has waited for a writer lets the next one pass while it waits for other maintenance.
+permutation b1 x1 o2 m3 c1 y1 c3 r1 k1

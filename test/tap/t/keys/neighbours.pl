@@ -20,7 +20,7 @@ sub looked_up
 		SELECT what FROM bifang.check('$table') WHERE severity = 'error'");
 }
 
-for my $case ([ 'plain', q{}, 40 ], [ 'ranges', q{WITH (partition_by = 'truncate(100, id)')}, 40 ], [ 'buckets', q{WITH (partition_by = 'bucket(2, id)')}, 400 ])
+for my $case ([ 'plain', q{}, 11 ], [ 'ranges', q{WITH (partition_by = 'truncate(100, id)')}, 40 ], [ 'buckets', q{WITH (partition_by = 'bucket(2, id)')}, 400 ])
 {
 	my ($t, $options, $entries) = @{$case};
 

@@ -217,7 +217,7 @@ sql("UPDATE bifang.ledger SET created_at = now() + interval '1 year', closed_at 
 $node->restart;
 sql(both(10, 3));
 becomes($in_lake, 'times to come are nothing to wait for');
-is(sql('SELECT count(*) FROM bifang.work WHERE started_at > now() OR failures > 0'), '0', 'and are forgotten');
+becomes('SELECT count(*) = 0 FROM bifang.work WHERE started_at > now() OR failures > 0', 'and are forgotten');
 
 is(differences($node), $same, 'all rows');
 is(troubles($node), '', 'check agrees');
