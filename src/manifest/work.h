@@ -57,7 +57,8 @@ typedef struct BfScanUnit
 	int32_t n_groups;			/* 0 = no section */
 	bool is_ledger_section;		/* it has committed entries of one section (scan/sections.h) */
 	bool has_deleted_entries;	/* of a ledger's section */
-	/* Of a file's section: a hash of its deleted positions. Of a ledger's: of its other entries. */
+	/* A file's section has a hash of its deleted positions. A ledger's section has a hash of its
+	 * live entries, into which the host mixes the ledger's identity. */
 	uint64_t digest[2];
 	int32_t piece; /* this one of `pieces` of the file's row groups */
 	int32_t pieces;

@@ -48,7 +48,8 @@ typedef struct BfCachedFile
 	bool follows_others;
 	/* True if aggregated separately, so the scan of the remaining rows skips the file. */
 	bool is_apart;
-	BfRangeSet unknown_rows; /* if it has any, a scan of the file reads only these positions */
+	/* If the file inherits groups: its other positions, which its scan reads without pruning. */
+	BfRangeSet unknown_rows;
 } BfCachedFile;
 
 typedef struct BfGroupCache

@@ -129,8 +129,8 @@ follows_closely(const BfPkKey *last, const BfPkKey *key)
 		   bf_pk_group_number(key) - bf_pk_group_number(last) <= NEIGHBOUR_DISTANCE_MAX;
 }
 
-/* A key that follows none is likely to get neighbours if it is the statement's first, or if the
- * keys before it had some. Else its search would be in vain. */
+/* A key that follows no other key closely may begin a new entry. That costs a search, so it is
+ * tried only for the statement's first key, and after keys that have shared an entry. */
 bool
 bifang_neighbours_may_take(Guard *u, const BfPkKey *key)
 {

@@ -251,9 +251,9 @@ update_row(Guard *u, const BfPkKey *key, TupleTableSlot **row)
 	return list_length(rows);
 }
 
-/* Latches a key whose only row this statement has just taken, and returns the rows that have it
- * now. That row has kept other writers from the key, so there are none. Only a load makes its
- * entries before it looks. */
+/* Like bifang_guard_search, for a key whose only row this statement has just taken. That row has
+ * kept other writers from the key. Only a load may have it, which announces its run before it
+ * searches. */
 static List *
 search_taken_key(Guard *u, const BfPkKey *key)
 {
