@@ -209,9 +209,10 @@ read_rows_before(Run *r, const BfCachedFile *f, BfError *err)
 	return BF_OK;
 }
 
-/* Puts the kept groups of the file's parts into r->entry, and notes the rows that they lack. */
+/* Puts the kept groups of the file's parts into r->entry, and notes the rows that they lack. Those
+ * are read without pruning, so the parts must have half of the file. */
 static BfStatus
-gather_parts(Run *r, BfCachedFile *f, bool *any, BfError *err)
+gather_parts(Run *r, BfCachedFile *f, bool *suffice, BfError *err)
 {
 	BfGroupCache *m = r->how->cache;
 	BfRangeSet unknown = {0};
@@ -219,7 +220,7 @@ gather_parts(Run *r, BfCachedFile *f, bool *any, BfError *err)
 	int64_t next = 0;
 	int32_t n;
 
-	*any = false;
+	*suffice = false;
 	BF_TRY(m->list_parts(m, (int32_t) (f - m->files), &parts, &n, err));
 	if (n == 0)
 		return BF_OK;
@@ -235,10 +236,13 @@ gather_parts(Run *r, BfCachedFile *f, bool *any, BfError *err)
 			unknown.ranges[unknown.n++] = (BfRange){next, parts[i].rows.first - 1};
 		next = parts[i].rows.last + 1;
 	}
-	*any = next > 0;
-	if (*any && next < f->rows)
+	if (next < f->rows)
 		unknown.ranges[unknown.n++] = (BfRange){next, f->rows - 1};
-	f->unknown_rows = unknown;
+	*suffice = bf_rangeset_count(&unknown) <= f->rows / 2;
+	if (*suffice)
+		f->unknown_rows = unknown;
+	else
+		r->entry->len = 0;
 	return BF_OK;
 }
 

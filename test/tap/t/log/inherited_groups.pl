@@ -66,10 +66,10 @@ like(cache_line($groups), qr/answered=1 files inherited=1/, 'a file that begins 
 agrees('has the right groups', $groups, $filtered);
 
 create();
-sql(rows(0, 140000) . 'DELETE FROM h WHERE i % 1000 = 1; DELETE FROM e WHERE i % 1000 = 1');
+sql(rows(0, 200000) . 'DELETE FROM h WHERE i % 1000 = 1; DELETE FROM e WHERE i % 1000 = 1');
 warm($groups, $filtered);
 sql("DELETE FROM h WHERE i = 10; DELETE FROM e WHERE i = 10; $flush");
-like(plan_of($groups), qr/files inherited=1.*rows decoded=74389\b/s, 'a section with a later delete is read again, and the other one not');
+like(plan_of($groups), qr/files inherited=1.*rows decoded=68858\b/s, 'only the section with a later delete is read again');
 agrees('deleted rows stay away', $groups);
 sql('DELETE FROM h WHERE i = 70002; DELETE FROM e WHERE i = 70002');
 agrees('also those that are deleted after the flush', $filtered);
@@ -79,6 +79,12 @@ sql(rows(0, 130000));
 warm($rescans, $rescans);
 sql($flush);
 agrees('the rescan cache, which has whole row groups, does not add the inherited rows again', $rescans);
+
+create();
+sql(rows(0, 70000));
+warm($groups);
+sql(rows(70000, 140000) . $flush);
+is(cache_line($groups), 'files stored=1', 'a file whose rows are mostly unknown is read as usual');
 
 create(q{partition_by 'day(ts)'});
 sql(rows(0, 200000));
