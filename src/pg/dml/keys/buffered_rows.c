@@ -17,15 +17,6 @@
 
 typedef BifangGuard Guard;
 
-BifangKeyEntry *
-bifang_guard_newest(const Guard *u, const BfPkKey *key)
-{
-	const int64_t *known = bf_map_find(&u->newest, key->bytes, key->len,
-									   bf_map_hash(&u->newest, key->bytes, key->len));
-
-	return known != NULL ? (BifangKeyEntry *) (intptr_t) *known : NULL;
-}
-
 /* An entry of another subtransaction may be rolled back, and is not remembered. */
 ItemPointerData
 bifang_guard_put_entry(Guard *u, const BfPkKey *key, int64 ledger_id, int64 entry, bool repeats)

@@ -5,10 +5,13 @@
 #include "pg/dml/keys/internal.h"
 
 #include "access/xact.h"
+#include "executor/executor.h"
 #include "utils/snapmgr.h"
 
 #include "iceberg/commit/commit.h"
 #include "pg/catalog/point.h"
+#include "pg/catalog/rows/rows.h"
+#include "pg/dml/change/row_digests.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/table/ledger/locks.h"
@@ -141,4 +144,16 @@ bifang_guard_check_taken(Guard *u, const BifangKeyPlace *p, bool is_replaced)
 		return;
 	BIFANG_CALL(bf_ice_can_delete, lake->table->metadata, &lake->plan->files[p->file]);
 	bifang_kept_values_check(u->kept, p->source, p->row);
+}
+
+/* A row that somebody has updated before another engine rewrote its file seems to be there twice,
+ * until a later snapshot shows that update. */
+void
+bifang_guard_refuse_duplicate(const Guard *u, const TupleTableSlot *slot)
+{
+	if (ExecGetUpdatedCols(u->rri, u->estate) != NULL &&
+		bifang_digester_has_concurrent_changes(u->deleter.digester, u->key.table_id,
+											   bifang_guard_snapshot(u)))
+		bifang_rows_refuse();
+	bifang_keys_refuse_duplicate(u->rri, u->to, &u->key, slot);
 }

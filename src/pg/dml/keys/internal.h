@@ -219,8 +219,6 @@ extern void bifang_guard_open(BifangGuard *u);
 extern void bifang_guard_close(BifangGuard *u, bool has_changed);
 /* Encodes the slot's key. Returns a column of the key that is NULL, or else InvalidAttrNumber. */
 extern AttrNumber bifang_guard_key(BifangGuard *u, const TupleTableSlot *slot, BfPkKey *out);
-/* Raises 23505 for the slot's key, or 40001 if the other row may be a moved one. */
-extern void bifang_guard_refuse_duplicate(const BifangGuard *u, const TupleTableSlot *slot);
 
 /* ---- searching a key (search.c) ---- */
 
@@ -236,6 +234,8 @@ extern void bifang_keys_latch_only(const BifangKeyIndex *x, const BfPkKey *key);
 extern List *bifang_keys_latch(BifangKeyIndex *x, const BfPkKey *key, BifangKeyEntry *newest);
 /* Releases the key's latch, and then waits for transaction `running`, if that is valid. */
 extern void bifang_keys_unlatch(const BifangKeyIndex *x, const BfPkKey *key, TransactionId running);
+/* Returns the entry that the statement remembers for the key, or NULL. */
+extern BifangKeyEntry *bifang_guard_newest(const BifangGuard *u, const BfPkKey *key);
 /* Returns the rows that have the key, which is latched then. The entry of a row that is gone is
  * removed, unless the transaction's snapshot may show the row. */
 extern List *bifang_guard_search(BifangGuard *u, const BfPkKey *key);
@@ -253,6 +253,8 @@ extern bool bifang_guard_may_be_late(const BifangGuard *u, const BifangKeyPlace 
  * would affect a row twice, or the transaction's snapshot does not show a row.
  */
 extern void bifang_guard_check_found(BifangGuard *u, const List *rows);
+/* Raises 23505 for the slot's key, or 40001 if the other row may be a moved one. */
+extern void bifang_guard_refuse_duplicate(const BifangGuard *u, const TupleTableSlot *slot);
 /* Raises 21000 for a key that DO UPDATE meets twice. */
 extern void bifang_guard_refuse_repeat(void) BIFANG_NORETURN;
 /* Raises if the row cannot be deleted, or replaced. */
@@ -268,8 +270,6 @@ extern ItemPointerData bifang_guard_put_entry(BifangGuard *u, const BfPkKey *key
 											  int64 entry, bool repeats);
 /* Does both for the next row. */
 extern void bifang_guard_make_entry(BifangGuard *u, const BfPkKey *key, bool replaces);
-/* Returns the entry that the statement remembers for the key, or NULL. */
-extern BifangKeyEntry *bifang_guard_newest(const BifangGuard *u, const BfPkKey *key);
 /* Takes note that the buffer is written out. Implements BifangKeyGuard.written. */
 extern void bifang_guard_note_written(BifangKeyGuard *guard, int64 ledger_id, int64 first,
 									  const int32 *order, int32 n);

@@ -42,6 +42,15 @@ bifang_keys_unlatch(const BifangKeyIndex *x, const BfPkKey *key, TransactionId r
 
 /* ---- searching ---- */
 
+BifangKeyEntry *
+bifang_guard_newest(const Guard *u, const BfPkKey *key)
+{
+	const int64_t *known = bf_map_find(&u->newest, key->bytes, key->len,
+									   bf_map_hash(&u->newest, key->bytes, key->len));
+
+	return known != NULL ? (BifangKeyEntry *) (intptr_t) *known : NULL;
+}
+
 /* A row of this statement that still exists is the only one with its key. */
 static List *
 places_of(BifangKeyIndex *x, const BfPkKey *key, BifangKeyEntry *e)

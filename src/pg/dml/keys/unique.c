@@ -104,7 +104,7 @@ bifang_guard_key(Guard *u, const TupleTableSlot *slot, BfPkKey *out)
 	return InvalidAttrNumber;
 }
 
-/* ---- rows that have the key ---- */
+/* ---- taking old rows ---- */
 
 /* A row of the log may be newer than the scan's snapshot. */
 static void
@@ -295,18 +295,6 @@ needed_key(Guard *u, const TupleTableSlot *slot)
 	if (null_column != InvalidAttrNumber)
 		bifang_keys_refuse_null(u->rri, null_column);
 	return key;
-}
-
-/* A row that somebody has updated before another engine rewrote its file seems to be there twice,
- * until a later snapshot shows that update. */
-void
-bifang_guard_refuse_duplicate(const Guard *u, const TupleTableSlot *slot)
-{
-	if (ExecGetUpdatedCols(u->rri, u->estate) != NULL &&
-		bifang_digester_has_concurrent_changes(u->deleter.digester, u->key.table_id,
-											   bifang_guard_snapshot(u)))
-		bifang_rows_refuse();
-	bifang_keys_refuse_duplicate(u->rri, u->to, &u->key, slot);
 }
 
 /* ---- a row ---- */
