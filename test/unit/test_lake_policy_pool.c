@@ -312,3 +312,23 @@ TEST(pool_endless_ingests_let_their_table_be_flushed)
 	}
 	EXPECT_EQ(n_flushes, 5);
 }
+
+TEST(pool_outage_outlasts_a_sweep)
+{
+	BfPoolServer server = {0};
+	BfPoolDatabase database = {0};
+	BfPoolTable table = {.database = &database, .server = &server};
+	BfPoolStep step = {.action = BF_POOL_START, .job = {&table, BF_JOB_SWEEP, &server}};
+	BfPool pool = {.size = 1};
+
+	(void) bf_pool_note_silence(&server, SECOND, 2 * SECOND);
+	bf_pool_began(&pool, &step, 3 * SECOND);
+	bf_pool_ended(&pool, 0, BF_END_DONE, 3 * SECOND);
+	EXPECT(bf_pool_has_outage(&server, 3 * SECOND));
+
+	step.action = BF_POOL_ASSIGN;
+	step.job.kind = BF_JOB_FLUSH;
+	bf_pool_began(&pool, &step, 4 * SECOND);
+	bf_pool_ended(&pool, 0, BF_END_DONE, 4 * SECOND);
+	EXPECT(!bf_pool_has_outage(&server, 4 * SECOND));
+}

@@ -76,7 +76,7 @@ extern BfJobKind bf_job_find(const char *name);
 extern bool bf_job_is_database(BfJobKind job);
 extern bool bf_job_is_background(BfJobKind job);
 extern BfJobSet bf_jobs_in_background(void);
-/* Does its success show that the table's store and catalog answer? */
+/* Does it turn to the table's store or catalog? */
 extern bool bf_job_asks_server(BfJobKind job);
 /* Is its last run kept in the database? */
 extern bool bf_job_is_recorded(BfJobKind job);

@@ -388,6 +388,13 @@ bf_pool_refused(BfPool *p, int64_t now)
 	p->size = n > 0 ? n : 1;
 }
 
+/* A sweep can succeed while the table's catalog is silent. */
+static bool
+shows_an_answer(BfJobKind job)
+{
+	return bf_job_asks_server(job) && job != BF_JOB_SWEEP;
+}
+
 void
 bf_pool_ended(BfPool *p, int32_t worker, BfJobEnd end, int64_t now)
 {
@@ -397,9 +404,9 @@ bf_pool_ended(BfPool *p, int32_t worker, BfJobEnd end, int64_t now)
 	uint8_t *interrupted = &j->table->interrupted[j->kind];
 
 	BF_ASSERT(w->state == BF_WORKER_BUSY);
-	if (end == BF_END_DONE && (bf_job_asks_server(j->kind) || past->unanswered || *interrupted > 0))
+	if (end == BF_END_DONE && (shows_an_answer(j->kind) || past->unanswered || *interrupted > 0))
 		j->server->silences = 0;
-	if (end == BF_END_DONE && bf_job_asks_server(j->kind) && now - w->since < QUICK)
+	if (end == BF_END_DONE && shows_an_answer(j->kind) && now - w->since < QUICK)
 		j->server->quick_at = now;
 	/* An urgent job that is in the way for so long is most likely waiting for its server. */
 	if (end == BF_END_UNANSWERED || (end == BF_END_INTERRUPTED && !bf_job_is_background(j->kind)))
