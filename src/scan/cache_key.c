@@ -3,6 +3,8 @@
  */
 #include "scan/cache_key.h"
 
+#include "base/map.h"
+
 static BfStatus
 add_text(BfBuffer *key, const char *text, BfError *err)
 {
@@ -76,4 +78,15 @@ bf_scan_key_of_unit(const BfScanUnit *u, BfBuffer *key, BfError *err)
 								(long long) d->sequence_number, (long long) d->vector_offset));
 	}
 	return u->n_groups > 0 ? bf_buffer_append(key, u->digest, sizeof u->digest, err) : BF_OK;
+}
+
+BfStatus
+bf_scan_digest_of_unit(const BfScanUnit *u, BfBuffer *scratch, uint64_t digest[2], BfError *err)
+{
+	scratch->len = 0;
+	BF_TRY(bf_scan_key_of_unit(u, scratch, err));
+	for (uint64_t i = 0; i < 2; i++)
+		digest[i] = bf_hash(~i, scratch->data, scratch->len);
+	scratch->len = 0;
+	return BF_OK;
 }

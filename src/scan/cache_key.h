@@ -19,4 +19,8 @@ extern BfStatus bf_scan_key_of_columns(const BfIceTable *t, const BfProjection *
  */
 extern BfStatus bf_scan_key_of_unit(const BfScanUnit *u, BfBuffer *key, BfError *err) BF_MUST_CHECK;
 
+/* Hashes that identity. It leaves `scratch` empty. */
+extern BfStatus bf_scan_digest_of_unit(const BfScanUnit *u, BfBuffer *scratch, uint64_t digest[2],
+									   BfError *err) BF_MUST_CHECK;
+
 #endif

@@ -1,12 +1,12 @@
 /*
  * lake/maintain/file_origins.h: finds the sections of ledgers (scan/sections.h) that a flush copies
- * into its data files.
+ * into its data files, and the whole files that a compaction copies.
  *
  *   ledger   ...|= section 3 =|= section 4 =|= section 5 =|...
  *   file           |--origin--|---origin----|-origin-|
  *
- * An origin has the digest that a scan gives a section with the same entries. So the aggregate
- * cache can answer for these rows of the file with the groups that it has kept for the ledger.
+ * An origin has the digest that a scan gives that file, or a section with the same entries. So the
+ * aggregate cache can answer for these rows with the groups that it has kept under that digest.
  *
  * Origins are taken from the rows as they are written. Partitions, a sort order and deletes
  * therefore need no rule of their own: at worst no scan has had a section with those entries.
@@ -17,10 +17,10 @@
 #include "lake/maintain/inputs.h"
 #include "lake/write/input_rows.h"
 
-/* Consecutive rows of a file that come from one section. */
+/* Consecutive rows of a file that come from one section, or are all rows of another file. */
 typedef struct BfFileOrigin
 {
-	int64_t ledger_id;
+	int64_t ledger_id; /* -1: the origin is a data file */
 	int64_t ledger_created_at;
 	BfRange entries; /* the lowest and the highest */
 	BfRange rows;
@@ -29,7 +29,7 @@ typedef struct BfFileOrigin
 
 typedef struct BfFileOrigins BfFileOrigins;
 
-/* The inputs are logical files, and are borrowed. Origins below `rows_min` rows are left out. */
+/* The inputs are borrowed. Origins below `rows_min` rows are left out. */
 extern BfStatus bf_file_origins_new(BfArena *a, const BfInputs *inputs, int64_t rows_min,
 									BfFileOrigins **out, BfError *err) BF_MUST_CHECK;
 /* Notes the next written rows. `places` has an element for each row of the batch. */

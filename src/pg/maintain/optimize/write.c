@@ -145,7 +145,8 @@ void
 bifang_pass_write_partition(BifangPass *p, const BfInput *inputs, int n)
 {
 	const BifangScratch scratch = bifang_scratch_begin("bifang partition");
-	BfFileOrigins *origins = inputs->ledger != NULL ? bifang_origins_begin(&p->inputs) : NULL;
+	/* The inputs of a repartitioning stand for partitions, and have no path. */
+	BfFileOrigins *origins = inputs->file->path != NULL ? bifang_origins_begin(&p->inputs) : NULL;
 	BifangFileWriter *w = bifang_file_writer_new(
 		&(BifangFileWriterSpec){p->lake->table, &p->layout, p->place, p->target_bytes, p->moves,
 								origins, .n_threads = threads_for(inputs, n)});

@@ -70,7 +70,7 @@ typedef struct BifangFeedCalls
 	void (*report)(const BifangOptions *o, const BifangFeedMark *mark);
 } BifangFeedCalls;
 
-/* A section of a ledger, and the positions that a flush has given its rows in a data file. */
+/* A section of a ledger or a former file, and the positions of its rows in a data file. */
 typedef struct BifangOrigin
 {
 	BfScanUnit section; /* it has a key, but cannot be read */

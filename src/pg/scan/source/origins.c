@@ -9,7 +9,7 @@
 #include "pg/server/settings.h"
 #include "pg/server/stashes.h"
 
-/* Under another schema, a file may lack a column that its ledger had. */
+/* Under another schema, a file may lack a column that its origins had. */
 static BfStashKey
 key_of(const BfIceTable *t, const char *path, int64 bytes)
 {

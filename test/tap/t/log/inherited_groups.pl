@@ -1,4 +1,4 @@
-# A flush's file inherits the groups that the aggregate cache has kept for its rows in the log.
+# A new file inherits the groups that the aggregate cache has kept for its rows, in the log or in other files.
 use strict;
 use warnings;
 use PostgreSQL::Test::Utils;
@@ -101,5 +101,13 @@ warm($groups);
 sql(q{SELECT bifang.commit('e'); SELECT bifang.optimize('e', 200000, 'none')});
 cmp_ok(sql(q{SELECT count(*) FROM bifang.files('e')}), '>', 1, 'a flush may write several files');
 agrees('and may follow one that was rolled back', $groups, $filtered);
+
+create();
+sql(rows($_ * 20000, $_ * 20000 + 20000) . $flush) for 0 .. 3;
+warm($groups, $filtered, window(1), window(2));
+sql(q{DELETE FROM h WHERE i = 20002; DELETE FROM e WHERE i = 20002; SELECT bifang.optimize('e', rewrite => 'all')});
+like(plan_of($groups), qr/files inherited=1.*rows decoded=19999\b/s, 'a compacted file inherits from its inputs, but for one with a later delete');
+is(cache_line(window(3)), 'files inherited=1', 'also in a window');
+agrees('and has their rows', $groups, $filtered, window(4));
 
 done_testing();

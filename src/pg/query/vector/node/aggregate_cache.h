@@ -103,7 +103,7 @@ extern void bifang_group_cache_add_digest(BifangGroupCache *m, BifangFragment *f
  * Attaches the shared-memory cache, and computes the key of each file whose groups can be cached.
  */
 extern void bifang_group_cache_make_keys(BifangGroupCache *m);
-/* Lists the sections that a file was flushed from. Implements BfGroupCache.list_parts. */
+/* Lists the sections or files that a file was made of. Implements BfGroupCache.list_parts. */
 extern BfStatus bifang_group_cache_list_parts(BfGroupCache *core, int32_t file,
 											  const BfCachedPart **out, int32_t *n, BfError *err);
 

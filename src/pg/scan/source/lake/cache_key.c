@@ -43,7 +43,7 @@ shows_places(const BifangScan *s)
 
 /* The key outlives an offload and a flush, unless the query can tell where the rows are. */
 static void
-identify_ledger_section(const BifangScan *s, const BfScanUnit *u, StringInfo key)
+identify_by_digest(const BifangScan *s, const BfScanUnit *u, StringInfo key)
 {
 	appendBinaryStringInfo(key, (const char *) u->digest, sizeof u->digest);
 	if (shows_places(s))
@@ -122,7 +122,7 @@ bifang_lake_is_changing(BifangScan *s, const BfScanUnit *u)
 {
 	const BifangLakeWork *lake = bifang_lake_work(s->work);
 
-	if (u->is_ledger_section)
+	if (u->file == NULL)
 		return u->has_deleted_entries;
 	return bifang_taken_touches(lake->taken, bifang_source_of_file(lake->point.table, u->path));
 }
@@ -135,9 +135,10 @@ bifang_lake_identify_unit(BifangScan *s, const BfScanUnit *u, StringInfo key)
 	BfBuffer *bytes;
 	BfArena *a;
 	BfRows gone;
+	uint64_t digest[2];
 
-	if (u->is_ledger_section && key != NULL)
-		identify_ledger_section(s, u, key);
+	if (u->file == NULL && key != NULL)
+		identify_by_digest(s, u, key);
 	if (u->file == NULL || u->tier != BF_SCAN_PARQUET || u->part != NULL || u->ranges.n > 0)
 		return u->is_ledger_section;
 	if (key == NULL)
@@ -145,14 +146,16 @@ bifang_lake_identify_unit(BifangScan *s, const BfScanUnit *u, StringInfo key)
 	bifang_check_file_access(s->relid, lake->point.table, u->file);
 	a = bifang_arena(CurrentMemoryContext, "cache key", BIFANG_ARENA_MAX_SCAN);
 	bytes = BIFANG_RESULT(BfBuffer *, bf_buffer_new, a, MaxAllocSize / 2);
-	BIFANG_CALL(bf_scan_key_of_unit, u, bytes);
+	BIFANG_CALL(bf_scan_digest_of_unit, u, bytes, digest);
+	appendBinaryStringInfo(key, (const char *) digest, sizeof digest);
 	pending = u->n_groups == 0 ? bifang_taken_of_file(lake->taken, a, u->file, NULL) : NULL;
 	if (pending != NULL)
 	{
 		gone = bifang_rows_of_deletes(a, pending);
 		BIFANG_CALL(bf_rows_write, &gone, bytes);
 	}
-	appendBinaryStringInfo(key, (const char *) bytes->data, (int) bytes->len);
+	if (bytes->len > 0)
+		appendBinaryStringInfo(key, (const char *) bytes->data, (int) bytes->len);
 	bifang_arena_free(a);
 	return true;
 }
@@ -197,7 +200,7 @@ bifang_lake_sections(BifangScan *s, BfScanUnit *u, uint32 conditions, int64 rows
 /* The ledger's row may be gone, so its committed end is unknown. No limit is needed, because the
  * column cache has only committed blocks. */
 static BifangOrigin *
-origin_of(const BifangScan *s, BfArena *a, BfFileOrigin *is)
+origin_in_ledger(const BifangScan *s, BfArena *a, BfFileOrigin *is)
 {
 	const BfScanLedger l = {
 		.id = is->ledger_id, .created_at = is->ledger_created_at, .committed = PG_INT64_MAX};
@@ -210,6 +213,17 @@ origin_of(const BifangScan *s, BfArena *a, BfFileOrigin *is)
 
 	describe_sections(s, a, &l, &o->section, 1);
 	return o;
+}
+
+/* The bounds of the former file are gone. Its rows fulfil at least the conditions that all rows of
+ * the new one do. */
+static BifangOrigin *
+origin_in_file(const BfScanUnit *u, const BfFileOrigin *is)
+{
+	return BIFANG_NEW(
+		BifangOrigin,
+		{.ledger_id = -1, .digest = {is->digest[0], is->digest[1]}, .matches = u->matches},
+		is->rows);
 }
 
 List *
@@ -227,7 +241,8 @@ bifang_lake_origins(BifangScan *s, const BfScanUnit *u)
 		return NIL;
 	a = bifang_arena(CurrentMemoryContext, "origins", BIFANG_ARENA_MAX_SCAN);
 	for (int32 i = 0; i < n; i++)
-		origins = lappend(origins, origin_of(s, a, &stored[i]));
+		origins = lappend(origins, stored[i].ledger_id >= 0 ? origin_in_ledger(s, a, &stored[i])
+															: origin_in_file(u, &stored[i]));
 	bifang_arena_free(a);
 	return origins;
 }
