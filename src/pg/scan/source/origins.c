@@ -3,18 +3,22 @@
  */
 #include "pg/scan/source/origins.h"
 
+#include "base/map.h"
 #include "engine/group/aggregate_cache.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
 #include "pg/server/stashes.h"
 
-/* Under another schema, a file may lack a column that its origins had. */
+/* Under another schema or name mapping, a file may lack values that its origins had. */
 static BfStashKey
 key_of(const BfIceTable *t, const char *path, int64 bytes)
 {
+	const char *mapping = bf_ice_property(t->metadata, "schema.name-mapping.default");
+
 	return (BfStashKey){{(const uint8 *) path, (uint32) strlen(path)},
-						{bytes, t->schema->schema_id}};
+						{bytes, t->schema->schema_id,
+						 mapping != NULL ? (int64) bf_hash(0, mapping, strlen(mapping)) : 0}};
 }
 
 BfFileOrigins *
