@@ -26,6 +26,10 @@ typedef int8_t BfiChars __attribute__((vector_size(BFI_REGISTER_BYTES), aligned(
 /* With the 7 bits that may stand before it, a number of this width still lies in four bytes. */
 #define BFI_UNPACK_WIDTH_MAX 25
 
+/* Cached pages are read in place, from memory. The CPU's own prefetching starts anew every 4 KiB.
+ */
+#define BFI_PREFETCH(p) __builtin_prefetch((const void *) ((uintptr_t) (p) + 2048))
+
 /* Whole words: `signs` gives the bits of `step` rows from row i on. */
 #define BFI_TO_WORDS(step, signs)                                           \
 	for (; done + 64 <= n; done += 64)                                      \
@@ -120,6 +124,19 @@ bfi_sum_exact(const int64_t *x, int32_t n)
 		   bfi_kernels_scalar()->sum_exact(x + i, n - i);
 }
 
+static inline BFI_TARGET void
+bfi_narrow(const int64_t *x, int32_t n, int64_t minus, uint32_t *out)
+{
+	typedef uint32_t Halves
+		__attribute__((vector_size(BFI_REGISTER_BYTES / 2), aligned(1), may_alias));
+	int32_t i = 0;
+
+	for (; i + BFI_STEP <= n; i += BFI_STEP)
+		*(Halves *) (out + i) =
+			__builtin_convertvector(BFI_WORDS(x + i), Halves) - (uint32_t) minus;
+	bfi_kernels_scalar()->narrow(x + i, n - i, minus, out + i);
+}
+
 /* Half the loads of codes, a quarter of the stores. */
 static inline BFI_TARGET void
 bfi_gather32(const void *entries, const uint32_t *codes, int32_t n, void *out)
@@ -180,6 +197,8 @@ bfi_greatest_code(const uint32_t *codes, int32_t n)
 
 /* Whether a byte may stand where it does in UTF-8 follows from the three before it. */
 #define BFI_LOOK_BACK 3
+/* Up to this length, the copies of both ends cost more than a test for ASCII. */
+#define BFI_SHORT_TEXT_BYTES 256
 /* Bytes are compared with signs: 0x80 is the least, and ASCII is above 0xff. */
 #define BFI_BYTE(b) ((int8_t) ((b) -256))
 
@@ -203,12 +222,30 @@ bfi_wrong_bytes(const uint8_t *p)
 	return (must_continue ^ (c < BFI_BYTE(0xc0))) | never | too_long | no_character;
 }
 
+/* Of at least 8 bytes. The last word overlaps the one before. */
+static inline BFI_TARGET bool
+bfi_is_plain_ascii(const uint8_t *text, size_t n)
+{
+	const uint64_t ones = UINT64_C(0x0101010101010101);
+	uint64_t word = bf_load64le(text + n - 8);
+	uint64_t odd = word | (word - ones);
+
+	for (size_t i = 0; i + 8 < n; i += 8)
+	{
+		word = bf_load64le(text + i);
+		odd |= word | (word - ones);
+	}
+	return (odd & ones << 7) == 0;
+}
+
 /* Both ends are looked at in a copy with blanks around, which a cut character runs into. */
 static inline BFI_TARGET bool
 bfi_is_text(const uint8_t *text, size_t n)
 {
 	BfiChars wrong = {0};
 
+	if (n >= 8 && n <= BFI_SHORT_TEXT_BYTES && bfi_is_plain_ascii(text, n))
+		return true;
 	if (n < 16)
 		return bfi_kernels_scalar()->is_text(text, n);
 	for (size_t i = 0; i <= n; i += BFI_REGISTER_BYTES)
@@ -233,6 +270,7 @@ bfi_take_any_width(BfKernels *k)
 {
 	k->gather32 = bfi_gather32;
 	k->gather64 = bfi_gather64;
+	k->narrow = bfi_narrow;
 	k->add = bfi_add;
 	k->subtract = bfi_subtract;
 	k->sum = bfi_sum;

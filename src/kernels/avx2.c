@@ -34,9 +34,11 @@ unpack(const uint8_t *in, uint32_t width, uint32_t groups, uint32_t *out)
 	__m256i mask = _mm256_set1_epi32((int) (UINT32_MAX >> (32 - width)));
 
 	BF_ASSERT(width >= 1 && width <= 32);
-#define GROUPS(load)                                                                            \
-	_Pragma("GCC unroll 4") for (uint32_t i = groups; i > 0; i--, in += width, out += 8) STORE( \
-		out, _mm256_and_si256(_mm256_srlv_epi32(_mm256_shuffle_epi8(load, bytes), shift), mask))
+#define GROUPS(load)                                                                     \
+	_Pragma("GCC unroll 4") for (uint32_t i = groups; i > 0; i--, in += width, out += 8) \
+		BFI_PREFETCH(in),                                                                \
+		STORE(out,                                                                       \
+			  _mm256_and_si256(_mm256_srlv_epi32(_mm256_shuffle_epi8(load, bytes), shift), mask))
 
 	if (width <= 8)
 		GROUPS(_mm256_set1_epi64x((int64_t) bf_load64le(in)));
@@ -160,6 +162,46 @@ equal(const int64_t *x, const int64_t *y, int32_t n, uint64_t *bits)
 	bfi_kernels_scalar()->equal(x + done, y + done, n - done, bits);
 }
 
+/* Moves each number's bit of its word to the sign. */
+#define BITS_OF_EIGHT(words, p) \
+	SIGNS32(_mm256_sllv_epi32(words, _mm256_andnot_si256(LOAD(p), _mm256_set1_epi32(31))))
+
+/* A set of up to 256 bits stays in a register. */
+static BFI_TARGET void
+test_bits(const uint64_t *set, uint32_t greatest, const uint32_t *numbers, int32_t n,
+		  uint64_t *bits)
+{
+	const __m256i most = _mm256_set1_epi32((int) greatest);
+	const bool is_small = greatest < 256;
+	uint64_t small[4] = {0};
+	int32_t done = 0;
+
+	memcpy(small, set, is_small ? (greatest / 64 + 1) * sizeof *set : 0);
+	for (; done + 64 <= n; done += 64)
+	{
+		uint32_t limited[64], places[64], words[64];
+		uint64_t word = 0;
+
+#pragma GCC unroll 8
+		for (int i = 0; i < 64; i += 8)
+		{
+			STORE(limited + i, _mm256_min_epu32(LOAD(numbers + done + i), most));
+			STORE(places + i, _mm256_srli_epi32(LOAD(limited + i), 5));
+		}
+		if (!is_small)
+			bfi_gather32(set, places, 64, words);
+#pragma GCC unroll 8
+		for (int i = 0; i < 64; i += 8)
+			word |=
+				BITS_OF_EIGHT(is_small ? _mm256_permutevar8x32_epi32(LOAD(small), LOAD(places + i))
+									   : LOAD(words + i),
+							  limited + i)
+				<< i;
+		*bits++ = word;
+	}
+	bfi_kernels_scalar()->test_bits(set, greatest, numbers + done, n - done, bits);
+}
+
 static BFI_TARGET void
 widen(const int32_t *x, int32_t n, int64_t plus, int64_t *out)
 {
@@ -244,12 +286,13 @@ count_bits(const uint64_t *words, int32_t n_words)
 	return count;
 }
 
-/* Only places where the needle's first and last byte fit are compared. */
+/* Only places where the needle's first, middle and last byte fit are compared. */
 static BFI_TARGET int64_t
 find(const uint8_t *text, size_t n, BfView needle)
 {
 	size_t last = needle.len - 1;
 	__m256i head = _mm256_set1_epi8((char) needle.ptr[0]);
+	__m256i middle = _mm256_set1_epi8((char) needle.ptr[last / 2]);
 	__m256i tail = _mm256_set1_epi8((char) needle.ptr[last]);
 	size_t i = 0;
 	int64_t rest;
@@ -258,11 +301,13 @@ find(const uint8_t *text, size_t n, BfView needle)
 	for (; i + last + 32 <= n; i += 32)
 	{
 		uint32_t fits = (uint32_t) _mm256_movemask_epi8(
-			_mm256_and_si256(_mm256_cmpeq_epi8(LOAD(text + i), head),
+			_mm256_and_si256(_mm256_and_si256(_mm256_cmpeq_epi8(LOAD(text + i), head),
+											  _mm256_cmpeq_epi8(LOAD(text + i + last / 2), middle)),
 							 _mm256_cmpeq_epi8(LOAD(text + i + last), tail)));
 
+		BFI_PREFETCH(text + i);
 		for (; fits != 0; fits &= fits - 1)
-			if (memcmp(text + i + __builtin_ctz(fits), needle.ptr, last) == 0)
+			if (last <= 2 || memcmp(text + i + __builtin_ctz(fits), needle.ptr, last) == 0)
 				return (int64_t) i + __builtin_ctz(fits);
 	}
 	rest = i < n ? bfi_kernels_scalar()->find(text + i, n - i, needle) : -1;
@@ -315,6 +360,7 @@ bfi_kernels_avx2(BfKernels *k)
 	k->between64 = between64;
 	k->less = less;
 	k->equal = equal;
+	k->test_bits = test_bits;
 	k->widen = widen;
 	k->multiply = bfi_multiply;
 	k->hash = bfi_hash;

@@ -31,10 +31,12 @@ unpack(const uint8_t *in, uint32_t width, uint32_t groups, uint32_t *out)
 	{
 		__m512i v = _mm512_maskz_loadu_epi8((UINT64_C(1) << 2 * width) - 1, in);
 
+		BFI_PREFETCH(in);
 		v = _mm512_srlv_epi32(_mm512_permutexvar_epi8(bytes, v), shift);
 		_mm512_storeu_si512(out, _mm512_and_si512(v, mask));
 	}
-	bfi_kernels_scalar()->unpack(in, width, groups, out);
+	if (groups > 0)
+		bfi_kernels_scalar()->unpack(in, width, groups, out);
 }
 
 static BFI_TARGET void
@@ -100,13 +102,14 @@ bounds(const int64_t *x, int32_t n, int64_t *low, int64_t *high)
 	BF_ASSERT(n == 0 || *low <= *high);
 }
 
-/* Only places where the needle's first and last byte fit are compared. Masked loads take short
- * texts and the ends of long ones as well. */
+/* Only places where the needle's first, middle and last byte fit are compared. Masked loads take
+ * short texts and the ends of long ones as well. */
 static BFI_TARGET int64_t
 find(const uint8_t *text, size_t n, BfView needle)
 {
 	size_t last = needle.len - 1;
 	__m512i head = _mm512_set1_epi8((char) needle.ptr[0]);
+	__m512i middle = _mm512_set1_epi8((char) needle.ptr[last / 2]);
 	__m512i tail = _mm512_set1_epi8((char) needle.ptr[last]);
 
 	BF_ASSERT(needle.len > 0);
@@ -114,10 +117,12 @@ find(const uint8_t *text, size_t n, BfView needle)
 	{
 		uint64_t fits = n - last - i < 64 ? (UINT64_C(1) << (n - last - i)) - 1 : UINT64_MAX;
 
+		BFI_PREFETCH(text + i);
 		fits &= _mm512_cmpeq_epi8_mask(_mm512_maskz_loadu_epi8(fits, text + i), head) &
+				_mm512_cmpeq_epi8_mask(_mm512_maskz_loadu_epi8(fits, text + i + last / 2), middle) &
 				_mm512_cmpeq_epi8_mask(_mm512_maskz_loadu_epi8(fits, text + i + last), tail);
 		for (; fits != 0; fits &= fits - 1)
-			if (memcmp(text + i + __builtin_ctzll(fits), needle.ptr, last) == 0)
+			if (last <= 2 || memcmp(text + i + __builtin_ctzll(fits), needle.ptr, last) == 0)
 				return (int64_t) i + __builtin_ctzll(fits);
 	}
 	return -1;

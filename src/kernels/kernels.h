@@ -63,6 +63,12 @@ typedef struct BfKernels
 	/* A bit for each x[i] < y[i], or x[i] == y[i]. */
 	void (*less)(const int64_t *x, const int64_t *y, int32_t n, uint64_t *bits);
 	void (*equal)(const int64_t *x, const int64_t *y, int32_t n, uint64_t *bits);
+	/* A bit for each of the numbers: that of the set, which has greatest / 64 + 1 words. Greater
+	 * numbers count as `greatest`. */
+	void (*test_bits)(const uint64_t *set, uint32_t greatest, const uint32_t *numbers, int32_t n,
+					  uint64_t *bits);
+	/* x[i] - minus, modulo 2^32. */
+	void (*narrow)(const int64_t *x, int32_t n, int64_t minus, uint32_t *out);
 	/* x[i] + plus, which must not overflow. */
 	void (*widen)(const int32_t *x, int32_t n, int64_t plus, int64_t *out);
 	/* Modulo 2^64. */

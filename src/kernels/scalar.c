@@ -148,6 +148,31 @@ equal(const int64_t *x, const int64_t *y, int32_t n, uint64_t *bits)
 }
 
 static void
+test_bits(const uint64_t *set, uint32_t greatest, const uint32_t *numbers, int32_t n,
+		  uint64_t *bits)
+{
+	for (int32_t first = 0; first < n; first += 64)
+	{
+		uint64_t word = 0;
+
+		for (int32_t i = (n - first < 64 ? n : first + 64) - 1; i >= first; i--)
+		{
+			const uint32_t number = numbers[i] < greatest ? numbers[i] : greatest;
+
+			word = word << 1 | (set[number / 64] >> number % 64 & 1);
+		}
+		*bits++ = word;
+	}
+}
+
+static void
+narrow(const int64_t *x, int32_t n, int64_t minus, uint32_t *out)
+{
+	for (int32_t i = 0; i < n; i++)
+		out[i] = (uint32_t) x[i] - (uint32_t) minus;
+}
+
+static void
 widen(const int32_t *x, int32_t n, int64_t plus, int64_t *out)
 {
 	BF_ASSERT((const void *) x != out);
@@ -278,6 +303,8 @@ bfi_kernels_scalar(void)
 		.between64 = between64,
 		.less = less,
 		.equal = equal,
+		.test_bits = test_bits,
+		.narrow = narrow,
 		.widen = widen,
 		.add = add,
 		.subtract = subtract,

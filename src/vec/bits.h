@@ -35,4 +35,11 @@ extern int32_t bf_bits_next(const uint64_t *bits, int32_t n, int32_t i);
 /* Which of the first n <= 65536 bits are set, ascending, and how many; `out` has room for n. */
 extern int32_t bf_bits_list(const uint64_t *bits, int32_t n, uint16_t *out);
 
+/* True if so many of n bits are set that a kernel for all rows beats a loop over those. */
+static inline bool
+bf_bits_are_dense(const uint64_t *bits, int32_t n)
+{
+	return bf_validity_count(bits, n) > n / 4;
+}
+
 #endif

@@ -254,6 +254,23 @@ find_view(const BfPred *p, BfType type, BfView x)
 	return false;
 }
 
+/* `unequal` has all bits or none. Only texts of the right length are looked at. */
+static void
+filter_equal_bytes(const BfVector *v, BfView to, uint64_t unequal, uint64_t *rows)
+{
+	for (size_t w = 0; w < bfi_pred_words(v->n); w++)
+	{
+		const BfView *views = v->data.view + w * 64;
+		const int32_t n = v->n - (int32_t) w * 64 < 64 ? v->n % 64 : 64;
+		uint64_t equal = rows[w];
+
+		FILTER_LOOP(BfView, views, n, &equal, x.len == to.len);
+		if (to.len > 0)
+			FILTER_EACH(n, &equal, memcmp(views[i].ptr, to.ptr, to.len) == 0);
+		rows[w] &= equal ^ unequal;
+	}
+}
+
 static void
 filter_views(const BfPred *p, BfPredKind op, const BfVector *v, uint64_t *rows)
 {
@@ -269,10 +286,8 @@ filter_views(const BfPred *p, BfPredKind op, const BfVector *v, uint64_t *rows)
 		case BF_PRED_PREFIX: FILTER_EACH(v->n, rows, starts_with(x[i], to->v.view)); return;
 		default: break;
 	}
-	if (op == BF_PRED_EQ && bfi_pred_is_bytes(type))
-		FILTER_EACH(v->n, rows, bf_view_equal(x[i], to->v.view));
-	else if (op == BF_PRED_NE && bfi_pred_is_bytes(type))
-		FILTER_EACH(v->n, rows, !bf_view_equal(x[i], to->v.view));
+	if ((op == BF_PRED_EQ || op == BF_PRED_NE) && bfi_pred_is_bytes(type))
+		filter_equal_bytes(v, to->v.view, op == BF_PRED_NE ? UINT64_MAX : 0, rows);
 	else
 		FILTER_EACH(v->n, rows, holds(op, compare_views(type, x[i], to)));
 }

@@ -7,8 +7,11 @@
  *
  * Of a dictionary it is known which entries have been evaluated and which of them match. The
  * entries that the candidates need and that are not known are evaluated like rows of a flat vector.
+ * A small dictionary is evaluated at once.
  */
 #include "vec/pred_internal.h"
+
+#include "kernels/kernels.h"
 
 #define CANCEL_ROWS (64 * BF_BATCH_ROWS)
 
@@ -81,18 +84,18 @@ prepare_cache(DictCache *c, BfArena *a, const BfVector *v, bool keep, BfError *e
 	return BF_OK;
 }
 
+/* Evaluates the entries that the rows need. */
 static void
-filter_dict(const BfPred *p, BfPredKind op, const BfVector *v, DictCache *c, uint64_t *rows)
+evaluate_entries(const BfPred *p, BfPredKind op, const BfVector *v, DictCache *c,
+				 const uint64_t *rows)
 {
-	const uint32_t *codes = v->codes;
+	const bool is_small = v->dict->n <= v->n;
 
-	BF_ASSERT(c->dict == v->dict && c->words == bfi_pred_words(v->dict->n));
-	/* Of the entries that are needed those that match, then back to the rows. */
-	memset(c->need, 0, c->words * sizeof *c->need);
-	for (size_t w = 0; w < bfi_pred_words(v->n); w++)
+	bf_bits_first(c->need, is_small ? v->dict->n : 0, (int32_t) c->words);
+	for (size_t w = 0; !is_small && w < bfi_pred_words(v->n); w++)
 		for (uint64_t left = rows[w]; left != 0; left &= left - 1)
 		{
-			uint32_t code = codes[w * 64 + (size_t) __builtin_ctzll(left)];
+			uint32_t code = v->codes[w * 64 + (size_t) __builtin_ctzll(left)];
 
 			c->need[code >> 6] |= (uint64_t) 1 << (code & 63);
 		}
@@ -106,6 +109,24 @@ filter_dict(const BfPred *p, BfPredKind op, const BfVector *v, DictCache *c, uin
 		bfi_pred_filter_flat(p, op, v->dict, c->need);
 		for (size_t w = 0; w < c->words; w++)
 			c->match[w] |= c->need[w];
+	}
+}
+
+static void
+filter_dict(const BfPred *p, BfPredKind op, const BfVector *v, DictCache *c, uint64_t *rows)
+{
+	const uint32_t *codes = v->codes;
+
+	BF_ASSERT(c->dict == v->dict && c->words == bfi_pred_words(v->dict->n));
+	evaluate_entries(p, op, v, c, rows);
+	if (bf_bits_are_dense(rows, v->n))
+	{
+		uint64_t matching[BF_VALIDITY_WORDS];
+
+		bf_kernels()->test_bits(c->match, (uint32_t) v->dict->n - 1, codes, v->n, matching);
+		for (size_t w = 0; w < bfi_pred_words(v->n); w++)
+			rows[w] &= matching[w];
+		return;
 	}
 	for (size_t w = 0; w < bfi_pred_words(v->n); w++)
 	{

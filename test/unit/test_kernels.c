@@ -61,6 +61,13 @@ check_numbers(const BfKernels *k, int32_t n, int32_t shift)
 	AGREE(between64, words, x, n, a < b ? a : b, a < b ? b : a);
 	AGREE(less, words, x, y, n);
 	AGREE(equal, words, x, y, n);
+	AGREE(narrow, n / 2, x, n / 2 * 2, a);
+	if (n > 0)
+	{
+		AGREE(test_bits, words, (uint64_t *) y, (uint32_t) n - 1, codes, n);
+		AGREE(test_bits, words, (uint64_t *) y, (uint32_t) n * 64 - 1, (uint32_t *) small, n);
+		AGREE(test_bits, words, (uint64_t *) y, (uint32_t) n * 64 - 1, codes, n);
+	}
 	AGREE(widen, n, small, n, c);
 	AGREE(add, n, x, y, n);
 	AGREE(subtract, n, x, y, n);

@@ -4,6 +4,7 @@
 #include "engine/compute/internal.h"
 
 #include "base/map.h"
+#include "base/minmax.h"
 #include "engine/compute/key_set.h"
 #include "kernels/kernels.h"
 
@@ -33,14 +34,7 @@ static void
 entries_to_rows(const uint64_t *entries, const BfLane *x, int32_t n, uint64_t *truth)
 {
 	BF_ASSERT(x->codes != NULL);
-	for (int32_t first = 0; first < n; first += 64)
-	{
-		uint64_t word = 0;
-
-		for (int32_t i = (n - first < 64 ? n : first + 64) - 1; i >= first; i--)
-			word = word << 1 | (uint64_t) bf_valid(entries, (int32_t) x->codes[i]);
-		truth[first / 64] = word;
-	}
+	bf_kernels()->test_bits(entries, (uint32_t) BF_MAX(x->n_entries - 1, 0), x->codes, n, truth);
 }
 
 static inline bool

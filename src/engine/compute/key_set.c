@@ -44,10 +44,32 @@ may_have(const BfIntKeySet *s, int64_t key)
 	return s->bits[bit / 64] >> (bit % 64) & inside;
 }
 
+/* Tests all rows of a set that has a bit for each number. */
+static void
+narrow_all(const BfIntKeySet *s, const BfLane *l, int32_t n, uint64_t *rows)
+{
+	const int64_t high = (int64_t) ((uint64_t) s->low + s->span);
+	const bool is_inside = l->low >= s->low && l->high <= high;
+	uint64_t found[BF_VALIDITY_WORDS], inside[BF_VALIDITY_WORDS];
+	uint32_t offsets[BF_BATCH_ROWS];
+
+	bf_kernels()->narrow(l->data.ints, n, s->low, offsets);
+	bf_kernels()->test_bits(s->bits, (uint32_t) s->span, offsets, n, found);
+	if (!is_inside)
+		bf_kernels()->between64(l->data.ints, n, s->low, high, inside);
+	for (int32_t w = 0; w < bf_lane_words(n); w++)
+		rows[w] &= bf_lane_valid(l, w) & found[w] & (is_inside ? UINT64_MAX : inside[w]);
+}
+
 void
 bf_key_set_narrow(const BfIntKeySet *s, const BfLane *l, int32_t n, uint64_t *rows)
 {
 	BF_ASSERT(l->kind == BF_LANE_INT && s->bits != NULL);
+	if (s->shift == 0 && s->span <= INT32_MAX && bf_bits_are_dense(rows, n))
+	{
+		narrow_all(s, l, n, rows);
+		return;
+	}
 	for (int32_t w = 0; w < bf_lane_words(n); w++)
 	{
 		uint64_t found = 0;

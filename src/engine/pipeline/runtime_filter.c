@@ -35,10 +35,10 @@ bf_runtime_filter_narrow(const BfRuntimeFilter *f, const BfLane *lane, BfFilterS
 
 	if (before == 0)
 		return;
-	if (lane->kind == BF_LANE_INT)
-		narrow_to_range(f, lane, chunk);
 	if (f->set.bits != NULL)
 		bf_key_set_narrow(&f->set, lane, chunk->n, chunk->rows);
+	else if (lane->kind == BF_LANE_INT)
+		narrow_to_range(f, lane, chunk);
 	if (f->hashes.words != NULL)
 	{
 		int64_t hashes[BF_BATCH_ROWS];
