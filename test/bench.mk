@@ -63,6 +63,11 @@ bench-bi-growth: stage ## Time and memory of the same queries on ten times the r
 bench-bi-ways: stage ## Cursors, prepared statements and sorted views; fails above 1.2 times the typed queries' time (ARGS=--help)
 	@mkdir -p build/bench; $(BENCH_WAYS)
 
+.PHONY: bench-peers
+bench-peers: stage ## TPC-H and web queries beside DuckDB, ClickHouse and Hyper on their own storage; range joins; loads and exports (ARGS=--help)
+	@mkdir -p build/bench; rc=0; for b in peers $(if $(ARGS),,ranges transfers); do \
+		BI=$$b bash -o pipefail -c "test/bench/bi.sh $(ARGS) | tee build/bench/bi_$$b.txt" || rc=1; done; exit $$rc
+
 .PHONY: bench-cores
 bench-cores: stage ## Queries, loads and compaction beside DuckDB on 16 cores, which are simulated if need be (ARGS=--help)
 	@mkdir -p build/bench; BI=cores bash -o pipefail -c "test/bench/bi.sh $(ARGS) | tee build/bench/bi_cores.txt"

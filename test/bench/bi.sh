@@ -7,6 +7,7 @@
 #   BI=growth runs bi_growth.py instead, on ten times the rows, which need 15 GB of disk and 16 GB of memory to make
 #   BI=ways   runs bi_ways.py, which compares cursors, prepared statements and sorted views with typed queries
 #   BI=cores  runs bi_cores.py, which gives each engine 16 threads
+#   BI=peers  runs bi_peers.py, whose peers have the rows in their own storage; with RELEASE=0.6 it times first runs beside that release
 . "$(dirname "$0")/../lib.sh"
 cd "$ROOT" || exit 2
 
@@ -19,11 +20,39 @@ venv=build/venv/bi
 	exit 0
 }
 
-if [ -z "${KEEP:-}" ]; then
-	trap 'test/tools/server.sh drop bi' EXIT
-	test/tools/server.sh start bi fresh jit=on || exit 1
-elif ! test/tools/server.sh status bi >/dev/null; then
-	test/tools/server.sh start bi jit=on || exit 1
+python=$venv/bin/python
+# The newest DuckDB has no generator of TPC-H on PyPI.
+if [ "${BI:-}" = peers ]; then
+	$python -B test/bench/tpc_data.py tpch 1 build/bench/tpch-1 || exit 1
+	test/tools/venv.sh build/venv/peers duckdb==2.0.1 chdb==4.6.0 tableauhyperapi==0.0.27579 'psycopg[binary]' pytz || exit 1
+	python=build/venv/peers/bin/python
+fi
+
+servers=(test/tools/server.sh)
+if [ -n "${RELEASE:-}" ]; then
+	release=$RUN/releases/$RELEASE-optimized
+	if [ ! -e "$release/built" ]; then
+		mkdir -p "$release"
+		git archive "$(sed -n "s/^$RELEASE //p" test/upgrade/releases)" | tar -xf - -C "$release" &&
+			MAKEFLAGS='' make -s -j2 -C "$release" stage >&2 && touch "$release/built" || exit 1
+	fi
+	servers+=("$release/test/tools/server.sh")
+fi
+
+[ -n "${KEEP:-}" ] || trap 'for server in "${servers[@]}"; do "$server" drop bi; done' EXIT
+for server in "${servers[@]}"; do
+	# A release has another setting of that name.
+	settings=()
+	[ "$server" != "${servers[0]}" ] || settings=(bifang.page_cache=on)
+	if [ -z "${KEEP:-}" ]; then
+		"$server" start bi fresh jit=on "${settings[@]}" || exit 1
+	elif ! "$server" status bi >/dev/null; then
+		"$server" start bi jit=on "${settings[@]}" || exit 1
+	fi
+done
+if [ -n "${RELEASE:-}" ]; then
+	RELEASE_SERVER=$(eval "$("${servers[1]}" env bi)" && echo "$PGPORT:$PGHOST:$("${servers[1]}" path bi)")
+	export RELEASE_SERVER
 fi
 eval "$(test/tools/server.sh env bi)"
-$venv/bin/python -B "test/bench/bi${BI:+_$BI}.py" "$(test/tools/server.sh path bi)" "$@"
+$python -B "test/bench/bi${BI:+_$BI}.py" "$(test/tools/server.sh path bi)" "$@"
