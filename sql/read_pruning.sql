@@ -23,10 +23,8 @@ $$;
 -- A dictionary that serves the first pages only is not decompressed for the others.
 \set fallback :data '/parquet_prune/fallback.parquet'
 IMPORT FOREIGN SCHEMA x FROM SERVER rq INTO rq OPTIONS (format 'parquet', location :'fallback');
-SET bifang.page_cache = 0;
 SELECT n, substring(l FROM 'pages=.*decompressed=\d+') FROM unnest('{-985, -85, 785}'::int[]) n,
 	plan_lines('SELECT text FROM rq.fallback WHERE sorted = ' || n, true, 'Parquet Read', '^$') l;
-RESET bifang.page_cache;
 
 -- Without running: partitions and bounds, for constants and for what is known when the plan is shown.
 SELECT pruned('SELECT * FROM rq.orders', false);

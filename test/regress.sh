@@ -46,7 +46,7 @@ fi
 "$ROOT/test/tools/server.sh" start regress fresh || exit 1
 eval "$("$ROOT/test/tools/server.sh" env regress)"
 # What a scan counts shall not depend on the queries before it.
-export PGOPTIONS="${PGOPTIONS:-} -c bifang.aggregate_cache=0 -c bifang.predicate_cache=0 -c bifang.shared_page_cache=0"
+export PGOPTIONS="${PGOPTIONS:-} -c bifang.aggregate_cache=0 -c bifang.predicate_cache=0"
 out=$OUT/regress
 mkdir -p "$out"
 # Pg_regress runs as whoever calls; only the server needs another user.

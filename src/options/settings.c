@@ -5,7 +5,7 @@
 
 #include <limits.h>
 
-#include "base/stash.h"
+#include "io/page_cache.h"
 #include "vec/pred.h"
 
 #define VALUE(kind, member) .type = BF_SETTING_##kind, .offset = offsetof(BfSettings, member)
@@ -54,10 +54,9 @@ const BfSetting bf_settings[] = {
 	 KB(caches.metadata_cache_kb, 262144, 0, INT_MAX)},
 	{"bifang.footer_cache", "Sets the memory of each backend for cached Parquet footers.", NULL,
 	 KB(caches.footer_cache_kb, 32768, 0, INT_MAX)},
-	{"bifang.page_cache",
-	 "Sets the memory of each backend for decompressed pages of scans that stopped early.",
-	 "Look-ups by primary key use it too. 0 disables the cache.",
-	 KB(caches.page_cache_kb, 16384, 0, INT_MAX)},
+	{"bifang.page_cache", "Keeps decompressed Parquet pages on local disk.",
+	 "Switched off, each query decompresses the pages that it reads.",
+	 FLAG(caches.page_cache, true)},
 	{"bifang.store_prefetch", "Sets the memory of each backend for prefetching from a store.",
 	 "0 disables prefetching.", KB(stores.store_prefetch_kb, 65536, 0, INT_MAX)},
 	{"bifang.store_repeat_delay",
@@ -92,9 +91,9 @@ const BfSetting bf_settings[] = {
 	 "0 disables the cache. After its first use, a new size needs a restart.",
 	 KB(caches.predicate_cache_kb, 4096, 0, BF_STASH_BYTES_MAX / 1024), .administered = true},
 	{"bifang.shared_page_cache",
-	 "Sets the shared memory for decompressed Parquet pages and ledger batches.",
-	 "0 disables the cache. After its first use, a new size needs a restart.",
-	 KB(caches.shared_page_cache_kb, 0, 0, BF_STASH_BYTES_MAX / 1024), .administered = true},
+	 "Limits the disk space for decompressed Parquet pages and columns of the log.",
+	 "-1 means half of the machine's memory. 0 disables the cache.",
+	 KB(caches.shared_page_cache_kb, -1, -1, BF_PAGE_CACHE_BYTES_MAX / 1024), .administered = true},
 	{"bifang.rescan_memory", "Sets the memory of each backend for decoded rows of repeated scans.",
 	 "It is used for inner sides of nested loops and for correlated subqueries. 0 disables the "
 	 "cache.",

@@ -110,7 +110,7 @@ typedef struct BfCacheSettings
 {
 	int metadata_cache_kb; /* bifang.metadata_cache: decoded manifests of a backend */
 	int footer_cache_kb;   /* bifang.footer_cache: footers of Parquet files */
-	int page_cache_kb;	   /* bifang.page_cache: decompressed Parquet pages */
+	bool page_cache;
 	bool log_cache;
 	int rescan_kb; /* bifang.rescan_memory: rows of scans that run again */
 

@@ -11,10 +11,14 @@
  *  - a VIEW column is in DICT form as long as all its pages are dictionary-encoded; at the first
  *    page that is not, the codes so far are replaced by views.
  */
+#include "base/minmax.h"
 #include "parquet/internal.h"
 
 /* With fewer rows than this left in the page, copying its views costs less than a short batch. */
 #define ROOM_MIN 512
+
+/* If at most this part of the rows is wanted, picking their values beats decoding all. */
+#define PICKED_PART 8
 
 #define INDEX_BYTES_MAX ((size_t) 64 << 20)
 
@@ -59,6 +63,7 @@ init(BfArena *a, BfiColumn *c, BfiShared *shared, int32_t leaf, BfError *err)
 	BF_TRY(bf_buffer_new(a, page_max + BFI_SLACK, &c->dict.bytes, err));
 	BF_TRY(bf_buffer_new(a, page_max * 8, &c->dict.values, err));
 	BF_TRY(bf_arena_child(a, "Parquet batch", page_max * 2, &c->batch.arena, err));
+	BF_TRY(bfi_cached_init(a, c, err));
 	return bfi_column_init_values(a, c, err);
 }
 
@@ -141,7 +146,6 @@ bfi_column_open(BfiColumn *c, int32_t rg, BfError *err)
 	c->chunk.rg = rg;
 	c->chunk.row = 0;
 	c->page_left = 0;
-	c->left_page.there = c->left_dict.there = false;
 	c->chunk.all_dictionary = c->chunk.dictionary_waits = false;
 	c->chunk.first_bytes = 0;
 	c->chunk.text_bytes = 0;
@@ -263,7 +267,34 @@ typedef struct Reading
 	bool first; /* nothing has been read */
 	bool any_null;
 	bool any_outside; /* of the dictionary */
+	BfCheckedTexts texts;
+	BfiPicks picks; /* the wanted rows that are still to come; no list: all are wanted */
 } Reading;
+
+static void
+note_texts(const BfiColumn *c, Reading *r)
+{
+	const BfCheckedTexts of_page = {c->page.direct.are_texts ? c->batch.flat : NULL,
+									c->page.direct.longest, c->page.direct.are_ascii};
+	const BfCheckedTexts *more = bfi_column_has_codes(c) ? &c->dict.vec.texts : &of_page;
+
+	r->texts = (BfCheckedTexts){more->views != NULL ? r->texts.views : NULL,
+								BF_MAX(r->texts.longest, more->longest),
+								r->texts.are_ascii && more->are_ascii};
+}
+
+/* Takes the wanted rows of a stretch from the list. */
+static BfiPicks
+next_picks(Reading *r, int32_t start, int32_t k)
+{
+	BfiPicks picks = {r->picks.rows, r->picks.n, start};
+
+	while (picks.n > 0 && picks.rows[picks.n - 1] >= start + k)
+		picks.n--;
+	r->picks.rows += picks.n;
+	r->picks.n -= picks.n;
+	return picks;
+}
 
 static BfStatus
 read_stretch(BfiColumn *c, int32_t start, int32_t k, Reading *r, BfError *err)
@@ -283,6 +314,15 @@ read_stretch(BfiColumn *c, int32_t start, int32_t k, Reading *r, BfError *err)
 	else if (!codes && c->batch.vec.form == BF_VEC_DICT)
 		codes_to_views(c, start);
 	r->first = false;
+	note_texts(c, r);
+	if (r->picks.rows != NULL)
+	{
+		const BfiPicks picks = next_picks(r, start, k);
+
+		r->any_outside = true;
+		if (ones == (uint32_t) k && bfi_column_can_pick(c))
+			return bfi_column_pick(c, k, picks, c->batch.flat, err);
+	}
 	if (c->batch.vec.form == BF_VEC_DICT)
 	{
 		to = c->batch.codes + start;
@@ -325,7 +365,7 @@ bfi_column_jump(BfiColumn *c, int64_t row, BfError *err)
 	if (!c->chunk.index_tried)
 	{
 		c->chunk.index_tried = true;
-		BF_TRY(bfi_kept_offset_index(c, err));
+		BF_TRY(bfi_cached_offset_index(c, err));
 	}
 	if (c->chunk.index == NULL)
 		return BF_OK;
@@ -419,7 +459,10 @@ static BfStatus
 read_in_page(BfiColumn *c, int32_t start, int32_t k, const uint64_t *rows, Reading *r, BfError *err)
 {
 	BF_ASSERT(k >= 0 && k <= c->page_left);
-	if (rows == NULL)
+	if (k == 0)
+		return BF_OK;
+	if (rows == NULL ||
+		(r->picks.rows != NULL && c->page.n_values == c->page.n_levels && bfi_column_can_pick(c)))
 	{
 		BF_TRY(read_stretch(c, start, k, r, err));
 		c->chunk.row += k;
@@ -470,10 +513,13 @@ next_page_of(BfiColumn *c, int32_t *done, int32_t n, const uint64_t *rows, BfErr
 	return BF_OK;
 }
 
-BfStatus
-bfi_column_read(BfiColumn *c, int32_t n, const uint64_t *rows, BfError *err)
+static BfStatus
+read_rows(BfiColumn *c, int32_t n, const uint64_t *rows, BfiPicks picks, BfError *err)
 {
-	Reading r = {.first = true, .any_null = rows != NULL};
+	Reading r = {.first = true,
+				 .any_null = rows != NULL && picks.rows == NULL,
+				 .texts = {c->batch.flat, 0, true},
+				 .picks = picks};
 	int32_t done = rows == NULL ? 0 : bf_bits_next(rows, n, 0);
 	int32_t end = rows == NULL ? n : end_of(rows, n);
 	int32_t page_first = done; /* first row whose views point into the current page */
@@ -490,7 +536,7 @@ bfi_column_read(BfiColumn *c, int32_t n, const uint64_t *rows, BfError *err)
 	c->batch.vec.data.raw = c->batch.flat;
 	c->batch.vec.validity = NULL;
 	c->batch.vec.n = n;
-	if (rows != NULL)
+	if (r.any_null)
 		clear_batch(c, n);
 	while (done < end)
 	{
@@ -510,6 +556,7 @@ bfi_column_read(BfiColumn *c, int32_t n, const uint64_t *rows, BfError *err)
 	BF_ASSERT(done == end);
 	c->batch.vec.bounded =
 		r.any_null || r.any_outside || c->dict.vec.bounded == NULL ? NULL : c->batch.flat;
+	c->batch.vec.texts = r.texts;
 	c->batch.vec.low = c->dict.vec.low;
 	c->batch.vec.high = c->dict.vec.high;
 	if (!r.any_null)
@@ -521,4 +568,25 @@ bfi_column_read(BfiColumn *c, int32_t n, const uint64_t *rows, BfError *err)
 		c->batch.vec.dict_epoch = c->dict.vec.dict_epoch;
 	}
 	return BF_OK;
+}
+
+BfStatus
+bfi_column_read(BfiColumn *c, int32_t n, const uint64_t *rows, BfError *err)
+{
+	return read_rows(c, n, rows, (BfiPicks){0}, err);
+}
+
+BfStatus
+bfi_column_read_some(BfiColumn *c, int32_t n, const uint64_t *rows, bool is_sparse, BfError *err)
+{
+	uint16_t list[BF_BATCH_ROWS];
+
+	if (rows == NULL || c->leaf->storage == BF_STORE_VIEW || c->leaf->storage == BF_STORE_NONE ||
+		bf_validity_count(rows, n) > n / PICKED_PART)
+		return bfi_column_read(c, n, is_sparse ? rows : NULL, err);
+	if (!c->batch.is_cleared)
+		memset(c->batch.flat, 0, BF_BATCH_ROWS * bf_storage_size(c->leaf->storage));
+	c->batch.is_cleared = true;
+	return read_rows(c, n, is_sparse ? rows : NULL,
+					 (BfiPicks){.rows = list, .n = bf_bits_list(rows, n, list)}, err);
 }

@@ -287,6 +287,7 @@ bfi_member_chunks_new(BfArena *a, const BfParquetFile *f, int32_t n, BfParquetFi
 		(BfParquetFile){.arena = a,
 						.source = f->source,
 						.limits = f->limits,
+						.pages = f->pages,
 						.is_of_members = true,
 						.footer.pos = f->directory.pos,
 						.n_row_groups = n,

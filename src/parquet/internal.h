@@ -9,7 +9,7 @@
 #define BF_PARQUET_INTERNAL_H
 
 #include "parquet/directory.h"
-#include "parquet/encoding/encoding.h"
+#include "parquet/encoding/direct.h"
 #include "parquet/format.h"
 #include "parquet/members.h"
 #include "parquet/parquet.h"
@@ -184,8 +184,7 @@ struct BfParquetFile
 	BfArena *arena;	  /* borrowed */
 	BfSource *source; /* borrowed */
 	BfParquetLimits limits;
-	BfParquetKeeper *pages; /* borrowed; NULL: none are kept */
-	BfStash *stash;			/* borrowed; NULL: no pages are shared */
+	BfPageAccess pages;
 	BfView identity;
 	BfiFooter footer;
 	BfiDirectory directory;
@@ -316,33 +315,31 @@ typedef struct BfiPage
 	int32_t n_levels;
 	int32_t n_values; /* levels that are max_def */
 	int32_t encoding;
-	BfiRle def;	 /* when the leaf has definition levels and n_values < n_levels */
-	BfiRle rep;	 /* when the leaf has repetition levels */
-	BfView body; /* the values section; BFI_SLACK bytes behind it are readable */
+	BfiRle def;		  /* when the leaf has definition levels and n_values < n_levels */
+	BfiRle rep;		  /* when the leaf has repetition levels */
+	BfView body;	  /* the values section; BFI_SLACK bytes behind it are readable */
+	BfiDirect direct; /* if the cache has given that section another form */
 } BfiPage;
 
-/* What is kept of a page: this, its levels if they are not compressed (V2), what was decompressed,
- * BFI_SLACK bytes. */
-typedef struct BfiKeptPage
+/* The head of a page's entry in the page cache. */
+typedef struct BfiCachedHead
 {
 	BfiPageHeader header;
-	bool verified;	  /* its checksum, if it has one */
-	int32_t n_values; /* of a data page: its levels were looked at */
-	int32_t rg;		  /* whose it is: a bad footer has two chunks in one place, which mean by its */
-	int32_t leaf;	  /* bytes different things */
+	int32_t n_values; /* of a data page */
 	size_t header_bytes;
-	size_t level_bytes;
-} BfiKeptPage;
+	BfiDirect direct;
+} BfiCachedHead;
 
-/* A page in use, as it will be kept if the scan stops here. */
-typedef struct BfiLeftPage
+/* A column's pages in the page cache. Without a cache the pins are NULL. */
+typedef struct BfiCachedPages
 {
-	bool there;
-	int64_t at;
-	BfiKeptPage is;
-	BfView levels;
-	BfView body;
-} BfiLeftPage;
+	BfPagePin *page_pin;
+	BfPagePin *dictionary_pin;
+	BfPagePin *index_pin;
+	bool is_found; /* the page whose header was read last */
+	BfiCachedHead head;
+	BfView bytes; /* its levels and values, once it is fetched */
+} BfiCachedPages;
 
 /* ---- columns ---- */
 
@@ -416,7 +413,7 @@ typedef struct BfiChunk
 typedef struct BfiColumnDict
 {
 	BfBuffer *bytes;
-	BfView page;	  /* which views point into: in bytes, or kept */
+	BfView page;	  /* which views point into: in bytes, or in the page cache */
 	BfBuffer *values; /* in storage form */
 	BfVector vec;	  /* VIEW leaves: what vectors in DICT form refer to */
 } BfiColumnDict;
@@ -427,6 +424,7 @@ typedef struct BfiColumnBatch
 	BfVector vec;
 	uint64_t *validity; /* vec.validity when the batch has NULLs */
 	void *flat;			/* vec.data.raw when flat */
+	bool is_cleared;	/* it has been zeroed once, so rows that are not picked are initialised */
 	uint32_t *codes;	/* codes of a batch; 2 * BF_BATCH_ROWS, scratch of the decoders */
 	BfArena *arena;		/* bytes that views of this batch need; reset per batch */
 } BfiColumnBatch;
@@ -441,15 +439,11 @@ typedef struct BfiColumn
 
 	BfiChunk chunk;
 
-	/* The current page, until the next is loaded: body decompressed into page_buffer, or in the
-	 * window. */
+	/* The current page, until the next is loaded: body decompressed into page_buffer, in the
+	 * window, or in the page cache. */
 	BfiPage page;
-	const BfiKeptPage *kept;   /* that page, from an earlier scan; NULL: from the file */
-	const uint8_t *kept_bytes; /* its levels and what was decompressed */
-	BfiKeptPage stashed;	   /* what `kept` is of a page of the stash */
-	int32_t page_left;		   /* levels not yet delivered */
-	BfiLeftPage left_page;
-	BfiLeftPage left_dict;
+	BfiCachedPages cached;
+	int32_t page_left; /* levels not yet delivered */
 	BfBuffer *page_buffer;
 	BfBuffer *level_buffer; /* BIT_PACKED levels, turned */
 	BfiValues values;
@@ -497,6 +491,10 @@ bfi_wide_room(BfiColumn *c, int64_t row, int64_t bytes_max, int32_t *n, BfError 
  * NULL: the column has to be at the first of them, and is left behind the last. */
 extern BfStatus
 bfi_column_read(BfiColumn *c, int32_t n, const uint64_t *rows, BfError *err) BF_MUST_CHECK;
+/* The same, but rows that `rows` (may be NULL) lacks can have any value. Unless the rows are
+ * sparse, the column passes over the whole batch. */
+extern BfStatus bfi_column_read_some(BfiColumn *c, int32_t n, const uint64_t *rows, bool is_sparse,
+									 BfError *err) BF_MUST_CHECK;
 /* Passes over rows, so that `row` is the next; it is not before the current one. */
 extern BfStatus bfi_column_seek(BfiColumn *c, int64_t row, BfError *err) BF_MUST_CHECK;
 /* Goes to the page that has the row when the offset index knows it and it is not the current one;
@@ -626,17 +624,16 @@ extern BfStatus bfi_variant_texts(const BfHost *host, const BfField *field, cons
 								  int32_t n, bool keeps_types, BfBuffer *text, BfView *views,
 								  BfBuffer *scratch, BfError *err) BF_MUST_CHECK;
 
-/* What an earlier scan has left of the page at c->chunk.next_page; NULL: nothing. */
-extern const BfiKeptPage *bfi_kept_find(BfiColumn *c);
-/* Sets c->kept_bytes of c->kept; or that to NULL, if the stash has forgotten the page since. */
-extern BfStatus bfi_kept_fetch(BfiColumn *c, BfError *err) BF_MUST_CHECK;
-/* c->page.at, with that header, is in use: its levels and what was decompressed. */
-extern void bfi_kept_note(const BfiColumn *c, BfiLeftPage *left, const BfiPageHeader *h,
-						  size_t header_bytes, BfView levels, BfView body);
-/* The scan stops: leaves the pages in use for the next one. */
-extern void bfi_kept_leave(const BfiColumn *c);
-/* Sets c->chunk.index as bfi_offset_index does, from an earlier scan if possible. */
-extern BfStatus bfi_kept_offset_index(BfiColumn *c, BfError *err) BF_MUST_CHECK;
+extern BfStatus bfi_cached_init(BfArena *a, BfiColumn *c, BfError *err) BF_MUST_CHECK;
+/* Looks for the page at c->page.at. The bytes of the previous data page go away. */
+extern void bfi_cached_find(BfiColumn *c);
+/* Sets c->cached.bytes of a page that was found. It clears is_found if they are damaged. */
+extern void bfi_cached_fetch(BfiColumn *c);
+/* Offers the page at c->page.at to the cache: its levels, and its values section. */
+extern void bfi_cached_offer(const BfiColumn *c, const BfiPageHeader *h, size_t header_bytes,
+							 BfView levels, BfView values);
+/* Sets c->chunk.index as bfi_offset_index does, from the cache if possible. */
+extern BfStatus bfi_cached_offset_index(BfiColumn *c, BfError *err) BF_MUST_CHECK;
 
 /* What decompressing a page takes. */
 typedef struct BfiFirstPage
@@ -664,8 +661,7 @@ extern BfStatus bfi_page_dictionary(BfiColumn *c, BfError *err) BF_MUST_CHECK;
 /* The next page is number p of the offset index; what is left of the current one is dropped. */
 extern BfStatus bfi_page_jump(BfiColumn *c, int32_t p, BfError *err) BF_MUST_CHECK;
 /* Makes the dictionary of its page's bytes (c->dict.page, len without slack). */
-extern BfStatus
-bfi_dictionary_load(BfiColumn *c, int32_t n, int64_t at, BfError *err) BF_MUST_CHECK;
+extern BfStatus bfi_dictionary_load(BfiColumn *c, int32_t n, BfError *err) BF_MUST_CHECK;
 
 /* Once, when all that the decoders work in has been allocated. */
 extern BfStatus bfi_column_init_values(BfArena *a, BfiColumn *c, BfError *err) BF_MUST_CHECK;
@@ -673,6 +669,10 @@ extern BfStatus bfi_column_init_values(BfArena *a, BfiColumn *c, BfError *err) B
 extern BfStatus bfi_column_begin_values(BfiColumn *c, BfError *err) BF_MUST_CHECK;
 /* n values without NULLs, in storage form. n <= BF_BATCH_ROWS, n <= values.left. */
 extern BfStatus bfi_column_decode(BfiColumn *c, int32_t n, void *out, BfError *err) BF_MUST_CHECK;
+extern bool bfi_column_can_pick(const BfiColumn *c);
+/* Passes over n values of the current page, and puts the picked ones at their rows of `out`. */
+extern BfStatus
+bfi_column_pick(BfiColumn *c, int32_t n, BfiPicks picks, void *out, BfError *err) BF_MUST_CHECK;
 /* Do values of the current page point into its bytes? */
 static inline bool
 bfi_column_has_views(const BfiColumn *c)

@@ -202,7 +202,6 @@ bf_parquet_members_seek(BfParquetMembers *m, int32_t rg, BfError *err)
 	}
 	m->chunks.limits = m->file->limits;
 	m->chunks.identity = m->file->identity;
-	m->chunks.stash = m->file->stash;
 	if (m->shared.index_arena != NULL)
 		bf_arena_reset(m->shared.index_arena);
 	forget_parts(m);
@@ -532,7 +531,7 @@ spread(Reading *r, int32_t n, BfVector *v)
 		v->data.raw = r->spread;
 	v->n = n;
 	v->validity = r->validity;
-	v->bounded = NULL;
+	v->bounded = v->texts.views = NULL;
 }
 
 /* A text that only some rows have is a dictionary of one entry. */

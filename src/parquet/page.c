@@ -114,7 +114,7 @@ check_crc(const BfiColumn *c, const BfiPageHeader *h, const uint8_t *p, BfError 
 	return err->code;
 }
 
-/* Expands src into out, with slack; *body is there, or where an earlier scan has left it. */
+/* Expands src into out, with slack; *body is there. */
 static BfStatus
 expand(BfiColumn *c, const uint8_t *src, size_t src_len, BfBuffer *out, size_t len, BfView *body,
 	   BfError *err)
@@ -124,11 +124,6 @@ expand(BfiColumn *c, const uint8_t *src, size_t src_len, BfBuffer *out, size_t l
 
 	BF_ASSERT(c->chunk.codec != BF_CODEC_NONE && c->chunk.codec_ratio > 0);
 	c->chunk.first_bytes = 0;
-	if (c->kept != NULL)
-	{
-		*body = (BfView){c->kept_bytes + c->kept->level_bytes, (uint32_t) len};
-		return BF_OK;
-	}
 	if (len > c->file->limits.page_bytes_max)
 		BF_FAIL_AT(err, BF_ERR_LIMIT, c->page.at, "a page of %zu bytes, more than the limit of %zu",
 				   len, c->file->limits.page_bytes_max);
@@ -171,7 +166,9 @@ load_dictionary(BfiColumn *c, const BfiPageHeader *h, size_t header_bytes, const
 	if (h->dictionary.encoding != BFI_PLAIN && h->dictionary.encoding != BFI_PLAIN_DICTIONARY)
 		BF_FAIL_AT(err, BF_ERR_UNSUPPORTED, c->page.at, "a dictionary encoded as %s",
 				   bfi_encoding_name(h->dictionary.encoding));
-	if (c->chunk.codec == BF_CODEC_NONE)
+	if (c->cached.is_found)
+		c->dict.page = c->cached.bytes;
+	else if (c->chunk.codec == BF_CODEC_NONE)
 	{
 		/* The dictionary outlives the window. */
 		BF_DATA(err, h->compressed_bytes == h->uncompressed_bytes, c->page.at,
@@ -186,8 +183,8 @@ load_dictionary(BfiColumn *c, const BfiPageHeader *h, size_t header_bytes, const
 	}
 	else
 		BF_TRY(expand(c, p, (size_t) h->compressed_bytes, c->dict.bytes, len, &c->dict.page, err));
-	BF_TRY(bfi_dictionary_load(c, h->dictionary.n_values, c->page.at, err));
-	bfi_kept_note(c, &c->left_dict, h, header_bytes, (BfView){NULL, 0}, c->dict.page);
+	BF_TRY(bfi_dictionary_load(c, h->dictionary.n_values, err));
+	bfi_cached_offer(c, h, header_bytes, (BfView){NULL, 0}, c->dict.page);
 	if (c->chunk.all_dictionary)
 		bfi_dictionary_note(c->file, c->chunk.rg, c->leaf_index, h->dictionary.n_values);
 	return BF_OK;
@@ -215,8 +212,8 @@ count_values(BfiColumn *c, BfError *err)
 	uint32_t n = (uint32_t) c->page.n_levels;
 
 	BF_ASSERT(c->page.n_levels >= 0);
-	if (c->kept != NULL)
-		n = (uint32_t) c->kept->n_values;
+	if (c->cached.is_found)
+		n = (uint32_t) c->cached.head.n_values;
 	else if (c->leaf->max_def > 0)
 		BF_TRY(bfi_rle_count(c->page.def, n, (uint32_t) c->leaf->max_def, &n, err));
 	BF_ASSERT(n <= (uint32_t) c->page.n_levels);
@@ -232,7 +229,9 @@ load_v1(BfiColumn *c, const BfiPageHeader *h, size_t header_bytes, const uint8_t
 	BfCursor cur;
 
 	BF_DATA(err, (h->seen & BFI_PH_DATA) != 0, c->page.at, "a data page without its header");
-	if (c->chunk.codec == BF_CODEC_NONE)
+	if (c->cached.is_found)
+		page = c->cached.bytes;
+	else if (c->chunk.codec == BF_CODEC_NONE)
 		BF_DATA(err, h->compressed_bytes == h->uncompressed_bytes, c->page.at,
 				"an uncompressed page of %d bytes that claims %d", h->compressed_bytes,
 				h->uncompressed_bytes);
@@ -240,7 +239,7 @@ load_v1(BfiColumn *c, const BfiPageHeader *h, size_t header_bytes, const uint8_t
 		BF_TRY(expand(c, p, (size_t) h->compressed_bytes, c->page_buffer, len, &page, err));
 	c->page.n_levels = h->data.n_values;
 	c->page.encoding = h->data.encoding;
-	cur = bf_cursor(page.ptr, len, c->page.at);
+	cur = bf_cursor(page.ptr, page.len, c->page.at);
 	c->level_buffer->len = 0;
 	if (c->leaf->max_rep > 0)
 		BF_TRY(level_section(c, &cur, h->data.rep_encoding, c->leaf->max_rep, &c->page.rep, err));
@@ -248,7 +247,8 @@ load_v1(BfiColumn *c, const BfiPageHeader *h, size_t header_bytes, const uint8_t
 		BF_TRY(level_section(c, &cur, h->data.def_encoding, c->leaf->max_def, &c->page.def, err));
 	c->page.body = (BfView){cur.pos, (uint32_t) bf_cursor_left(&cur)};
 	BF_TRY(count_values(c, err));
-	bfi_kept_note(c, &c->left_page, h, header_bytes, (BfView){NULL, 0}, page);
+	bfi_cached_offer(c, h, header_bytes, (BfView){page.ptr, page.len - c->page.body.len},
+					 c->page.body);
 	return BF_OK;
 }
 
@@ -279,16 +279,15 @@ load_v2(BfiColumn *c, const BfiPageHeader *h, size_t header_bytes, const uint8_t
 	BF_TRY(count_values(c, err));
 	p += levels;
 	c->page.body = (BfView){p, (uint32_t) body};
-	if (c->chunk.codec != BF_CODEC_NONE && compressed)
-	{
+	if (c->cached.is_found)
+		c->page.body.len = c->cached.bytes.len - (uint32_t) levels;
+	else if (c->chunk.codec != BF_CODEC_NONE && compressed)
 		BF_TRY(expand(c, p, (size_t) body, c->page_buffer, (size_t) expanded, &c->page.body, err));
-		bfi_kept_note(c, &c->left_page, h, header_bytes, (BfView){p - levels, (uint32_t) levels},
-					  c->page.body);
-	}
 	else
 		BF_DATA(err, body == expanded, c->page.at,
 				"an uncompressed page of %lld bytes that claims %lld", (long long) body,
 				(long long) expanded);
+	bfi_cached_offer(c, h, header_bytes, (BfView){p - levels, (uint32_t) levels}, c->page.body);
 	return BF_OK;
 }
 
@@ -296,7 +295,6 @@ static BfStatus
 load_data_page(BfiColumn *c, const BfiPageHeader *h, size_t header_bytes, const uint8_t *p,
 			   BfError *err)
 {
-	c->left_page.there = false;
 	if (h->type == BFI_PAGE_DATA)
 		BF_TRY(load_v1(c, h, header_bytes, p, err));
 	else
@@ -387,10 +385,11 @@ load_page(BfiColumn *c, const BfiPageHeader *h, size_t header_bytes, BfError *er
 	size_t got;
 
 	BF_ASSERT(h->compressed_bytes >= 0 && header_bytes > 0);
-	if (c->kept != NULL)
-		BF_TRY(bfi_kept_fetch(c, err));
-	if (c->kept != NULL)
-		p = c->kept_bytes;
+	if (c->cached.is_found)
+		bfi_cached_fetch(c);
+	c->page.direct = c->cached.is_found ? c->cached.head.direct : (BfiDirect){0};
+	if (c->cached.is_found)
+		p = c->cached.bytes.ptr;
 	else
 	{
 		BF_TRY(window_fill(&c->chunk.window, c->chunk.next_page, total, &p, &got, err));
@@ -410,11 +409,11 @@ next_header(BfiColumn *c, BfiPageHeader *h, size_t *header_bytes, BfError *err)
 {
 	BF_TRY(bf_check_cancel(bf_arena_host(c->batch.arena), err));
 	c->page.at = c->chunk.next_page;
-	c->kept = bfi_kept_find(c);
-	if (c->kept != NULL)
+	bfi_cached_find(c);
+	if (c->cached.is_found)
 	{
-		*h = c->kept->header;
-		*header_bytes = c->kept->header_bytes;
+		*h = c->cached.head.header;
+		*header_bytes = c->cached.head.header_bytes;
 	}
 	else
 		BF_TRY(read_header(c, h, header_bytes, err));
@@ -546,7 +545,7 @@ bfi_page_first(BfiColumn *c, size_t bytes_min, size_t bytes_max, BfiFirstPage *o
 	BF_ASSERT(c->levels == NULL);
 	if (c->chunk.codec == BF_CODEC_NONE || c->chunk.levels_left == 0 ||
 		c->chunk.next_page != c->chunk.start || c->chunk.first_bytes > 0 ||
-		next_header(c, &h, &header_bytes, &ignored) != BF_OK || c->kept != NULL ||
+		next_header(c, &h, &header_bytes, &ignored) != BF_OK || c->cached.is_found ||
 		!is_for_every_row(c, &h))
 		return false;
 	*out = (BfiFirstPage){.column = c,

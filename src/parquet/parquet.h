@@ -16,8 +16,8 @@
 #define BF_PARQUET_PARQUET_H
 
 #include "base/rangeset.h"
-#include "base/stash.h"
 #include "codec/codec.h"
+#include "io/page_cache.h"
 #include "io/source.h"
 #include "vec/mapping.h"
 
@@ -47,31 +47,11 @@ extern BfStatus bf_parquet_open(BfArena *a, BfSource *source, const BfParquetLim
 extern BfStatus bf_parquet_open_known(BfArena *a, const BfParquetFile *known, BfSource *source,
 									  BfParquetFile **out, BfError *err) BF_MUST_CHECK;
 
-/*
- * Pages that scans have decompressed and then hardly used, for the next scan of the same file:
- * whoever stops early (a LIMIT, a join that wants to know whether there is a row at all) has paid
- * for a whole page per column. What was read to the end is not kept: it would be in nobody's way of
- * finding it, but for one that reads all of it again, and then the reading costs more.
- */
-typedef struct BfParquetKeeper BfParquetKeeper;
-struct BfParquetKeeper
-{
-	/* What was kept of the page whose header is at that place of the file, until `a` is freed;
-	 * NULL: nothing. Negative places are those of offset indexes. */
-	const uint8_t *(*find)(BfParquetKeeper *p, BfArena *a, int64_t at);
-	/* A copy of the parts, one behind the other, where there is room, instead of what was kept. */
-	void (*keep)(BfParquetKeeper *p, int64_t at, const BfView *parts, int32_t n_parts);
-};
-
-/* Scans that begin from now on look for pages there, and leave theirs; borrowed. */
-extern void bf_parquet_keep_pages(BfParquetFile *f, BfParquetKeeper *pages);
-
 /* What tells this content from any other (io/identity.h); borrowed. Empty until it is set. */
 extern void bf_parquet_set_identity(BfParquetFile *f, BfView identity);
 extern BfView bf_parquet_identity(const BfParquetFile *f);
-/* Scans of a file that has an identity look for decompressed pages there, and put all that they
- * decompress; borrowed, NULL: nowhere. */
-extern void bf_parquet_share_pages(BfParquetFile *f, BfStash *stash);
+/* Scans that begin from now on use the page cache, if the file has an identity. */
+extern void bf_parquet_cache_pages(BfParquetFile *f, BfPageAccess pages);
 
 extern bool bf_parquet_verifies_checksums(const BfParquetFile *f);
 /* Are checksums of pages looked at from now on? */
@@ -137,8 +117,7 @@ typedef struct BfParquetCounters
 	int64_t pages_read;
 	int64_t pages_decompressed;
 	int64_t pages_side_by_side; /* at the same time, on threads of the host */
-	int64_t pages_shared;		/* found in the stash */
-	int64_t pages_kept;			/* that an earlier scan has left */
+	int64_t pages_shared;		/* found in the page cache */
 	int64_t rows_decoded;
 	/* What a predicate has left out, each thing counted where it was found out first. */
 	int64_t row_groups_by_statistics;
@@ -196,6 +175,9 @@ extern BfStatus bf_parquet_scan_next_early(BfParquetScan *s, int64_t end, const 
  * unspecified. */
 extern BfStatus
 bf_parquet_scan_rest(BfParquetScan *s, const uint64_t *rows, BfError *err) BF_MUST_CHECK;
+/* The same for one of the other columns, at most once for a batch. */
+extern BfStatus bf_parquet_scan_column(BfParquetScan *s, int32_t column, const uint64_t *rows,
+									   BfError *err) BF_MUST_CHECK;
 /* The dictionary of a flat column of the row group, where all of the column's values are certainly
  * in it; *out = NULL: there is none, or not only. Valid while the row group is being read. */
 extern BfStatus bf_parquet_scan_dictionary(BfParquetScan *s, int32_t column, const BfVector **out,

@@ -83,17 +83,6 @@ init_column(BfArena *a, BfParquetScan *s, ScanColumn *c, int32_t field, const Bf
 	return bfi_column_init(a, &c->flat, &s->shared, c->leaf, err);
 }
 
-/* Whoever reads on to the end of the row group needs nothing of it again. */
-static void
-leave_pages(void *arg)
-{
-	const BfParquetScan *s = arg;
-
-	for (int32_t i = 0; i < s->n_columns && s->row < s->n_rows; i++)
-		if (s->columns[i].nested == NULL && !s->columns[i].absent)
-			bfi_kept_leave(&s->columns[i].flat);
-}
-
 static void
 list_leaves(BfParquetScan *s)
 {
@@ -164,9 +153,6 @@ bf_parquet_scan_new_mapped(BfArena *a, BfParquetFile *f, const int32_t *columns,
 	s->remote.file = f;
 	if (bf_parquet_is_remote(f))
 		BF_TRY(find_leaves(a, s, err));
-	/* The last hook is the first to run: the columns' memory is there still. */
-	if (f->pages != NULL && !bf_arena_on_cleanup(a, leave_pages, s))
-		return bf_arena_fail(a, 0, err);
 	*out = s;
 	return BF_OK;
 }
@@ -390,7 +376,7 @@ choose_rows(BfParquetScan *s, int32_t *n, BfError *err)
 
 /* The batch's rows of one column, which is at the first that it is to read. */
 static BfStatus
-read_column(BfParquetScan *s, int32_t i, const uint64_t *rows, BfError *err)
+read_column(BfParquetScan *s, int32_t i, const uint64_t *rows, bool is_sparse, BfError *err)
 {
 	ScanColumn *c = &s->columns[i];
 	bool last = s->row == s->n_rows; /* s->row is behind the batch */
@@ -398,7 +384,7 @@ read_column(BfParquetScan *s, int32_t i, const uint64_t *rows, BfError *err)
 
 	if (c->nested == NULL)
 	{
-		status = bfi_column_read(&c->flat, s->batch.n_rows, rows, err);
+		status = bfi_column_read_some(&c->flat, s->batch.n_rows, rows, is_sparse, err);
 		s->batch.cols[i] = c->flat.batch.vec;
 	}
 	else
@@ -422,7 +408,7 @@ next_early(BfParquetScan *s, int32_t n, BfError *err)
 	s->row += n;
 	for (int32_t i = 0; i < s->n_early; i++)
 		if (!s->columns[i].absent)
-			BF_TRY(read_column(s, i, NULL, err));
+			BF_TRY(read_column(s, i, NULL, false, err));
 	s->shared.counters->rows_decoded += n;
 	return BF_OK;
 }
@@ -463,41 +449,31 @@ bf_parquet_scan_next(BfParquetScan *s, const BfBatch **out, BfError *err)
 bool
 bfi_rows_are_sparse(const uint64_t *rows, int32_t n)
 {
-	int32_t wanted = 0;
-	int32_t runs = 0;
-	uint64_t last = 0;
+	const int32_t n_words = (n + 63) / 64;
+	uint64_t firsts[BF_VALIDITY_WORDS];
 
-	for (int32_t w = 0; w < (n + 63) / 64; w++)
-	{
-		wanted += __builtin_popcountll(rows[w]);
-		/* A run begins where a bit is set and the one before is not. */
-		runs += __builtin_popcountll(rows[w] & ~(rows[w] << 1 | last));
-		last = rows[w] >> 63;
-	}
-	return wanted + 64 * runs < n / 2;
+	/* A run begins where a bit is set and the one before is not. */
+	for (int32_t w = 0; w < n_words; w++)
+		firsts[w] = rows[w] & ~(rows[w] << 1 | (w > 0 ? rows[w - 1] >> 63 : 0));
+	return bf_kernels()->count_bits(rows, n_words) +
+			   64 * bf_kernels()->count_bits(firsts, n_words) <
+		   n / 2;
 }
 
-BfStatus
-bf_parquet_scan_rest(BfParquetScan *s, const uint64_t *rows, BfError *err)
+/* Late columns [from, to). */
+static BfStatus
+read_late(BfParquetScan *s, int32_t from, int32_t to, const uint64_t *rows, BfError *err)
 {
-	int64_t start = s->row - s->batch.n_rows;
-	int32_t first;
+	const int64_t start = s->row - s->batch.n_rows;
+	const int32_t first = from < to && rows != NULL && bfi_rows_are_sparse(rows, s->batch.n_rows)
+							  ? bf_bits_next(rows, s->batch.n_rows, 0)
+							  : -1;
 
-	BF_ASSERT(s->batch.n_rows > 0 && start >= 0);
-	if (s->n_early == s->n_columns)
-		return BF_OK;
-	if (!s->late_begun)
-		expect_columns(s, s->n_early, s->n_columns);
+	BF_ASSERT(s->batch.n_rows > 0 && start >= 0 && from >= s->n_early);
+	if (from < to && !s->late_begun)
+		expect_columns(s, from, to);
 	s->late_begun = true;
-	first = rows != NULL && bfi_rows_are_sparse(rows, s->batch.n_rows)
-				? bf_bits_next(rows, s->batch.n_rows, 0)
-				: -1;
-	if (first < 0)
-	{
-		rows = NULL;
-		first = 0;
-	}
-	for (int32_t i = s->n_early; i < s->n_columns; i++)
+	for (int32_t i = from; i < to; i++)
 	{
 		ScanColumn *c = &s->columns[i];
 		BfStatus status;
@@ -505,12 +481,12 @@ bf_parquet_scan_rest(BfParquetScan *s, const uint64_t *rows, BfError *err)
 
 		if (c->absent)
 			continue;
-		status = seek_column(s, c, c->nested == NULL ? start + first : start, err);
+		status = seek_column(s, c, c->nested == NULL && first > 0 ? start + first : start, err);
 		if (status == BF_OK && c->nested != NULL &&
 			bfi_nested_begin(c->nested, s->batch.n_rows, &room, err) != BF_OK)
 			status = in_column(s->file, c, -1, err);
 		if (status == BF_OK)
-			status = read_column(s, i, rows, err);
+			status = read_column(s, i, rows, first >= 0, err);
 		if (status != BF_OK)
 		{
 			s->row = s->n_rows = 0;
@@ -518,6 +494,18 @@ bf_parquet_scan_rest(BfParquetScan *s, const uint64_t *rows, BfError *err)
 		}
 	}
 	return BF_OK;
+}
+
+BfStatus
+bf_parquet_scan_rest(BfParquetScan *s, const uint64_t *rows, BfError *err)
+{
+	return read_late(s, s->n_early, s->n_columns, rows, err);
+}
+
+BfStatus
+bf_parquet_scan_column(BfParquetScan *s, int32_t column, const uint64_t *rows, BfError *err)
+{
+	return read_late(s, column, column + 1, rows, err);
 }
 
 void

@@ -23,11 +23,19 @@ bfi_column_init_values(BfArena *a, BfiColumn *c, BfError *err)
 	return bfi_values_init(a, &c->values, err);
 }
 
+static BfStatus
+begin_section(BfiColumn *c, int32_t encoding, BfView section, int32_t n, BfError *err)
+{
+	if (c->page.direct.form == BFI_DIRECT_NONE)
+		return bfi_values_begin(&c->values, encoding, section, n, c->page.at, err);
+	return bfi_values_begin_with(&c->values, bfi_direct_methods(c->page.direct), section, n,
+								 c->page.at, err);
+}
+
 BfStatus
 bfi_column_begin_values(BfiColumn *c, BfError *err)
 {
-	return bfi_values_begin(&c->values, c->page.encoding, c->page.body, c->page.n_values,
-							c->page.at, err);
+	return begin_section(c, c->page.encoding, c->page.body, c->page.n_values, err);
 }
 
 BfStatus
@@ -39,6 +47,35 @@ bfi_column_decode(BfiColumn *c, int32_t n, void *out, BfError *err)
 		return bfi_values_decode(&c->values, n, out, err);
 	BF_TRY(bfi_values_decode(&c->values, n, c->shared->native, err));
 	return bfi_convert(c->leaf, c->shared->native, n, out, c->values.at, err);
+}
+
+bool
+bfi_column_can_pick(const BfiColumn *c)
+{
+	const size_t size = bf_storage_size(c->leaf->storage);
+
+	return c->values.methods->pick != NULL && (size == 4 || size == 8) &&
+		   ((BFI_FITS_INTEGERS | BFI_FITS_FLOATS) >> c->leaf->physical & 1) != 0;
+}
+
+BfStatus
+bfi_column_pick(BfiColumn *c, int32_t n, BfiPicks picks, void *out, BfError *err)
+{
+	const bool converts = c->leaf->convert != BFI_CONVERT_NONE && !bfi_column_has_codes(c);
+	const size_t size = bf_storage_size(c->leaf->storage);
+	const uint8_t *dense = c->shared->dense;
+
+	BF_TRY(c->values.methods->pick(&c->values, n, picks,
+								   converts ? c->shared->native : c->shared->dense, err));
+	c->values.left -= n;
+	if (converts)
+		BF_TRY(
+			bfi_convert(c->leaf, c->shared->native, picks.n, c->shared->dense, c->values.at, err));
+	for (int32_t i = 0; size == 4 && i < picks.n; i++)
+		memcpy((uint32_t *) out + picks.rows[i], dense + (size_t) i * 4, 4);
+	for (int32_t i = 0; size == 8 && i < picks.n; i++)
+		memcpy((uint64_t *) out + picks.rows[i], dense + (size_t) i * 8, 8);
+	return BF_OK;
 }
 
 /* Are the entries' bytes what their values are in storage? */
@@ -56,11 +93,11 @@ is_in_place(const BfiColumn *c)
 
 /* The n entries, which are the values of a PLAIN page: where they are, or batch by batch. */
 static BfStatus
-decode_entries(BfiColumn *c, int32_t n, int64_t at, const void **values, BfError *err)
+decode_entries(BfiColumn *c, int32_t n, const void **values, BfError *err)
 {
 	size_t size = bf_storage_size(c->leaf->storage);
 
-	BF_TRY(bfi_values_begin(&c->values, BFI_PLAIN, c->dict.page, n, at, err));
+	BF_TRY(begin_section(c, BFI_PLAIN, c->dict.page, n, err));
 	if (is_in_place(c))
 	{
 		*values = c->dict.page.ptr;
@@ -107,13 +144,13 @@ make_near(const BfVector *dict, BfNearNumbers *out)
 }
 
 BfStatus
-bfi_dictionary_load(BfiColumn *c, int32_t n, int64_t at, BfError *err)
+bfi_dictionary_load(BfiColumn *c, int32_t n, BfError *err)
 {
 	const BfiLeaf *leaf = c->leaf;
 	const void *values;
 
 	BF_ASSERT(n >= 0 && c->values.dict.n < 0);
-	BF_TRY(decode_entries(c, n, at, &values, err));
+	BF_TRY(decode_entries(c, n, &values, err));
 	BF_ASSERT(c->values.left == 0);
 	c->values.dict = (BfiDictionary){
 		.n = n,
@@ -125,6 +162,8 @@ bfi_dictionary_load(BfiColumn *c, int32_t n, int64_t at, BfError *err)
 	c->dict.vec.form = BF_VEC_FLAT;
 	c->dict.vec.n = n;
 	c->dict.vec.data.raw = (void *) (uintptr_t) values;
+	c->dict.vec.texts = (BfCheckedTexts){c->page.direct.are_texts ? values : NULL,
+										 c->page.direct.longest, c->page.direct.are_ascii};
 	bound_entries(&c->dict.vec);
 	make_near(&c->dict.vec, &c->values.dict.near);
 	c->dict.vec.dict_epoch = ++c->shared->epoch;

@@ -19,6 +19,11 @@ struct BfReader
 	BfStatus (*next)(BfReader *r, const BfBatch **out, BfError *err);
 	/* What is being read, for messages and the `file` column. */
 	const char *(*name)(const BfReader *r);
+	/* Lets later batches leave vectors unread. NULL, like the next: the reader cannot do that. */
+	void (*defer)(BfReader *r);
+	/* Reads such a vector of the last batch, if that is still to be done. Other rows than these can
+	 * have any value. */
+	BfStatus (*fetch)(BfReader *r, int32_t column, const uint64_t *rows, BfError *err);
 };
 
 /* What a scan wants: fields of the table's schema by index, in output order. */

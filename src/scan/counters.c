@@ -41,7 +41,6 @@ list_of_parquet(const BfReadCounters *n, BfCounterTopic topic)
 										{"pages", n->parquet.pages_read},
 										{"pages decompressed", n->parquet.pages_decompressed},
 										{"side by side", n->parquet.pages_side_by_side},
-										{"pages kept", n->parquet.pages_kept},
 										{"rows decoded", n->parquet.rows_decoded}}};
 }
 
@@ -108,8 +107,7 @@ list_of(const BfReadCounters *n, BfCounterTopic topic)
 		case BF_COUNTERS_CACHES:
 			return (BfCounterList){"Shared Caches",
 								   .counters = {{"rows skipped", n->filter.rows_skipped},
-												{"pages", n->parquet.pages_shared},
-												{"batches", n->batches_shared}}};
+												{"pages", n->parquet.pages_shared}}};
 		case BF_COUNTERS_REMOVED: break;
 	}
 	return (BfCounterList){"Rows Removed on Vectors",

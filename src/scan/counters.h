@@ -29,7 +29,6 @@ typedef struct BfReadCounters
 	BfIoCounters io;
 	BfParquetCounters parquet;
 	BfLogCounters log;
-	int64_t batches_shared;
 	BfDeleteCounters deletes;
 	BfKeepCounters keep;
 	struct

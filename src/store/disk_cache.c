@@ -245,27 +245,6 @@ bf_cache_size(const BfCached *c)
 	return s.size > 0 && read_record(&sized, &s, 0, &byte, 1) == 1 ? s.size : BF_STORE_SIZE_UNKNOWN;
 }
 
-BfStatus
-bf_cache_get(const BfCached *c, size_t most, BfBuffer *out, BfError *err)
-{
-	BfCached sized = *c;
-	size_t wanted, n;
-	Slot s;
-
-	out->len = 0;
-	sized.size = BF_STORE_SIZE_UNKNOWN;
-	if (!find(&sized, 0, &s) || s.size <= 0)
-		return BF_OK;
-	sized.size = s.size;
-	wanted = (uint64_t) s.size < most ? (size_t) s.size : most;
-	BF_TRY(bf_buffer_reserve(out, wanted, err));
-	n = read_record(&sized, &s, 0, out->data, wanted);
-	if (n > 0)
-		n += bf_cache_read(&sized, (int64_t) n, out->data + n, wanted - n);
-	out->len = n == wanted ? n : 0;
-	return BF_OK;
-}
-
 /* Under the lock. A damaged header, or one for another limit, empties the cache. */
 static bool
 allocate(const BfCached *c, int64_t bytes, int64_t *place)

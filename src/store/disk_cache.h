@@ -1,8 +1,6 @@
 /*
  * store/disk_cache.h: ranges of objects on local disk, shared by all processes.
  *
- * One such cache has bytes of remote files, and another the columns of ledgers.
- *
  * The cache is one file that never outgrows its limit. New records overwrite the oldest ones.
  *
  *   OFFSET   SIZE       DESCRIPTION
@@ -50,10 +48,6 @@ extern bool bf_cache_has(const BfCached *c, BfStoreRange range);
 extern size_t bf_cache_read(const BfCached *c, int64_t pos, uint8_t *buf, size_t len);
 /* Returns the size of an object whose first byte is cached, or BF_STORE_SIZE_UNKNOWN. */
 extern int64_t bf_cache_size(const BfCached *c);
-/* Replaces the content of `out` with an object of any size, or with its first `most` bytes. It is
- * empty after a miss. */
-extern BfStatus
-bf_cache_get(const BfCached *c, size_t most, BfBuffer *out, BfError *err) BF_MUST_CHECK;
 extern void bf_cache_put(const BfCached *c, int64_t pos, BfView bytes);
 
 #endif

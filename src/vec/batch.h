@@ -46,6 +46,14 @@ typedef enum BfVectorForm
 	BF_VEC_CONST
 } BfVectorForm;
 
+/* Says of some views that they are UTF-8 without a zero byte. */
+typedef struct BfCheckedTexts
+{
+	const void *views; /* it tells nothing of a copy that got other data */
+	uint32_t longest;  /* in bytes */
+	bool are_ascii;
+} BfCheckedTexts;
+
 typedef struct BfVector
 {
 	BfType type;
@@ -76,6 +84,7 @@ typedef struct BfVector
 	const void *bounded;
 	int64_t low;
 	int64_t high;
+	BfCheckedTexts texts;
 	/* The buffers from bf_vector_init; data and validity may point elsewhere for a while. */
 	void *own_data;				   /* owned by the arena; NULL for storage NONE and NESTED */
 	uint64_t *own_validity;		   /* owned by the arena; NULL: the vector owns nothing */

@@ -20,6 +20,8 @@
 #include "vec/pred.h"
 
 #define BF_PACKED_ROWS_MAX 65536
+/* Loops over a vector or over bits take whole words of rows, also behind the last row. */
+#define BF_PACKED_SLACK (64 * sizeof(bf_i128))
 
 typedef struct BfPackedHeader
 {
@@ -45,8 +47,8 @@ typedef struct BfPacker
 /* Makes vectors of a packed column. */
 typedef struct BfUnpacker
 {
-	BfBuffer *bytes;   /* the packed column, which its user puts there */
-	BfBuffer *entries; /* BfView: the dictionary */
+	const uint8_t *bytes; /* borrowed: the packed column */
+	BfBuffer *entries;	  /* BfView: the dictionary */
 	BfVector dict;
 	uint32_t *codes;
 } BfUnpacker;
@@ -63,12 +65,13 @@ extern size_t bf_packer_bytes(const BfPacker *p);
 extern BfStatus
 bf_packer_finish(BfPacker *p, uint64_t seed, BfBuffer *out, BfError *err) BF_MUST_CHECK;
 
+extern BfStatus bf_unpacker_init(BfArena *a, BfUnpacker *u, BfError *err) BF_MUST_CHECK;
+/* Begins with a column whose vectors will have this type. It is read in place, and so are
+ * BF_PACKED_SLACK bytes behind it. */
 extern BfStatus
-bf_unpacker_init(BfArena *a, BfUnpacker *u, size_t bytes_max, BfError *err) BF_MUST_CHECK;
-/* Call it when `bytes` has a new column, whose vectors will have this type. */
-extern BfStatus bf_unpacker_begin(BfUnpacker *u, BfType type, BfError *err) BF_MUST_CHECK;
-/* Tells the number of NULLs, and the bounds of integers. It reads only the column's header. */
-extern void bf_packed_stats(const BfBuffer *bytes, BfType type, BfColumnStats *out);
+bf_unpacker_begin(BfUnpacker *u, const uint8_t *bytes, BfType type, BfError *err) BF_MUST_CHECK;
+/* Tells the number of NULLs, and the bounds of integers. */
+extern void bf_packed_stats(const BfPackedHeader *h, BfType type, BfColumnStats *out);
 /* Makes `v`, which has its own buffers, the n rows from `first` on. It is valid as long as `bytes`.
  */
 extern void bf_unpack(BfUnpacker *u, int32_t first, int32_t n, BfVector *v);

@@ -5,31 +5,27 @@
 
 #include "kernels/kernels.h"
 
-/* Loops over a vector or over bits take whole words of rows, also behind the last row. */
-#define SLACK_BYTES (64 * sizeof(bf_i128))
-
 _Static_assert(sizeof(BfPackedHeader) == 32, "the layout of a packed column");
 
 static const BfPackedHeader *
 header_of(const BfUnpacker *u)
 {
-	return (const BfPackedHeader *) (const void *) u->bytes->data;
+	return (const BfPackedHeader *) (const void *) u->bytes;
 }
 
-static uint8_t *
+static const uint8_t *
 values_of(const BfUnpacker *u)
 {
 	const BfPackedHeader *h = header_of(u);
 
-	return u->bytes->data + sizeof *h + (h->n_nulls > 0 ? h->n_rows / 8 : 0);
+	return u->bytes + sizeof *h + (h->n_nulls > 0 ? h->n_rows / 8 : 0);
 }
 
 BfStatus
-bf_unpacker_init(BfArena *a, BfUnpacker *u, size_t bytes_max, BfError *err)
+bf_unpacker_init(BfArena *a, BfUnpacker *u, BfError *err)
 {
 	*u = (BfUnpacker){0};
 	BF_NEW_RAW(a, u->codes, BF_BATCH_ROWS + 8, err);
-	BF_TRY(bf_buffer_new(a, bytes_max + SLACK_BYTES, &u->bytes, err));
 	return bf_buffer_new(a, BF_PACKED_ROWS_MAX * sizeof(BfView), &u->entries, err);
 }
 
@@ -47,12 +43,11 @@ view_entries(const BfUnpacker *u, int32_t first, int32_t n, BfView *out)
 }
 
 BfStatus
-bf_unpacker_begin(BfUnpacker *u, BfType type, BfError *err)
+bf_unpacker_begin(BfUnpacker *u, const uint8_t *bytes, BfType type, BfError *err)
 {
 	int32_t n;
 
-	BF_TRY(bf_buffer_reserve(u->bytes, SLACK_BYTES, err));
-	memset(u->bytes->data + u->bytes->len, 0, SLACK_BYTES);
+	u->bytes = bytes;
 	n = header_of(u)->n_entries;
 	if (n == 0 || header_of(u)->width == 0)
 		return BF_OK;
@@ -74,9 +69,8 @@ integer(BfType type, int64_t x)
 }
 
 void
-bf_packed_stats(const BfBuffer *bytes, BfType type, BfColumnStats *out)
+bf_packed_stats(const BfPackedHeader *h, BfType type, BfColumnStats *out)
 {
-	const BfPackedHeader *h = (const BfPackedHeader *) (const void *) bytes->data;
 	const BfStorage storage = bf_type_storage(type);
 
 	out->known = true;
@@ -93,7 +87,7 @@ bf_packed_stats(const BfBuffer *bytes, BfType type, BfColumnStats *out)
 static void
 unpack_validity(const BfUnpacker *u, int32_t first, int32_t n, uint64_t *out)
 {
-	const uint8_t *bits = u->bytes->data + sizeof(BfPackedHeader) + first / 64 * 8;
+	const uint8_t *bits = u->bytes + sizeof(BfPackedHeader) + first / 64 * 8;
 	const int shift = first % 64;
 
 	for (int32_t w = 0; w * 64 < n; w++, bits += 8)
@@ -140,7 +134,7 @@ void
 bf_unpack(BfUnpacker *u, int32_t first, int32_t n, BfVector *v)
 {
 	const BfPackedHeader *h = header_of(u);
-	uint8_t *values = values_of(u) + (size_t) first * (size_t) h->width;
+	const uint8_t *values = values_of(u) + (size_t) first * (size_t) h->width;
 
 	BF_ASSERT(first >= 0 && n > 0 && n <= BF_BATCH_ROWS && first + n <= h->n_rows);
 	bf_vector_restore(v);
@@ -162,7 +156,7 @@ bf_unpack(BfUnpacker *u, int32_t first, int32_t n, BfVector *v)
 	else if (v->storage == BF_STORE_I128) /* which may need more alignment than the bytes have */
 		memcpy(v->data.raw, values, (size_t) n * sizeof(bf_i128));
 	else if ((size_t) h->width == bf_storage_size(v->storage))
-		v->data.raw = values;
+		v->data.raw = (void *) (uintptr_t) values;
 	else
 		unpack_integers(u, values, v);
 }

@@ -49,14 +49,14 @@ def smallest_aggregate(runs):
 def three_runs(c, path, query):
     """Without the caches, then twice with them. Setting a file's times makes it one that they don't know."""
     os.utime(path, (1e9, 1e9))
-    c.execute("SET bifang.predicate_cache = 0; SET bifang.shared_page_cache = 0")
+    c.execute("SET bifang.predicate_cache = 0; SET bifang.page_cache = off")
     answer = c.execute(query).fetchall()
     for _ in range(3):
         ms, cursor = timed(c.execute, query)
         if cursor.fetchall() != answer:
             sys.exit(f"DIFFERENT with caches: {query}")
         yield ms
-        c.execute("RESET bifang.predicate_cache; SET bifang.shared_page_cache = '2GB'")
+        c.execute("RESET bifang.predicate_cache; SET bifang.page_cache = on")
 
 
 def second_runs(directory, runs):

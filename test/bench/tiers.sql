@@ -66,10 +66,6 @@ CREATE FUNCTION report(wanted text, turns int) RETURNS TABLE (what text, tier te
 
 \echo Milliseconds, and times the heap, for :rows events or a fifth as many documents
 SELECT * FROM report('', :turns) \crosstabview
-\echo The same from the shared page cache
-SET bifang.shared_page_cache = '4GB';
-SELECT * FROM report('^pushed', :turns) \crosstabview
-RESET bifang.shared_page_cache;
 
 -- Sessions are in no order, and each query asks for another one.
 CREATE FOREIGN TABLE events_live_files (id bigint, at timestamptz, person int, kind text, amount numeric(12,2), session text, page text)

@@ -75,6 +75,7 @@ create() {
 		shared_preload_libraries = bifang_fdw
 		bifang.worker = off
 		bifang.aggregate_cache = 0
+		bifang.page_cache = off
 		bifang.predicate_cache = 0 # counters and benchmarks are of first runs
 		max_prepared_transactions = 16
 		log_line_prefix = '%m [%p] %q%a '

@@ -1,6 +1,7 @@
 /*
  * Members of JSON documents as columns of a file: their choice, the writer and the reader.
  */
+#include "unit/lib/page_file.h"
 #include "unit/test_parquet_members.h"
 
 #include "json/choice.h"
@@ -152,6 +153,7 @@ TEST(parquet_members_in_the_predicate_cache)
 	static const char *const names[] = {"few", "n", "few", "n"};
 	BfArena *a = test_arena();
 	BfFilterCounters counters = {0};
+	TestPageFile *pages = test_page_file(8);
 	BfParquetFile *f;
 	BfBuffer *bytes;
 	BfStash *stash;
@@ -160,11 +162,11 @@ TEST(parquet_members_in_the_predicate_cache)
 	REQUIRE_OK(make_file(a, &d, 8000, 0, &bytes, &f));
 	stash = bf_stash_init(bf_arena_alloc(a, STASH_BYTES), STASH_BYTES, 1024);
 	bf_parquet_set_identity(f, DOCS_TEXT("one file"));
-	bf_parquet_share_pages(f, stash);
 	for (int i = 0; i < 4; i++)
 	{
 		DocsQuery q = {.filter = {.prune = BF_PRUNE_LATE, .cache = stash, .counters = &counters}};
 
+		bf_parquet_cache_pages(f, test_page_access(pages));
 		docs_want(&q, names[i], NULL, false);
 		docs_where(&q, names[i], BF_MEMBER_INTEGER, BF_PRED_GT, INTEGER(5000));
 		check(a, &d, f, &q);

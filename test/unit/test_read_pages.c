@@ -1,29 +1,30 @@
-/* Pages that scans leave for the next one: the same rows, of no other file, within the limit. */
+/* Scans through the page cache: the same rows, and no page of another file. */
+#include "parquet/encoding/direct.h"
 #include "read/readers/footer_cache.h"
 #include "unit/lib/host_posix.h"
+#include "unit/lib/page_file.h"
 #include "unit/test_parquet_write.h"
 
 #define ROWS 5000
-#define CACHE ((size_t) 64 << 20)
+#define SHELVES 32
 
 typedef struct Caches
 {
 	BfFooterCache *footers;
-	BfPageCache *pages;
+	TestPageFile *pages;
 } Caches;
 
 /* The clock stands later than any file's change, so that footers are kept. */
 static Caches
-caches(size_t bytes_max)
+caches(TestPageFile *pages)
 {
 	TestHost *host = test_host()->ctx;
-	Caches c = {NULL, NULL};
+	Caches c = {NULL, pages};
 
 	host->clock_us = 0;
 	host->clock_us = test_host()->now_us(test_host()) + INT64_C(86400) * 1000000;
-	if (bf_footer_cache_new(test_host(), 16 << 20, &c.footers, &test_err) == BF_OK &&
-		bf_page_cache_new(test_host(), bytes_max, &c.pages, &test_err) == BF_OK)
-		bf_footer_cache_keep_pages(c.footers, c.pages);
+	if (bf_footer_cache_new(test_host(), 16 << 20, &c.footers, &test_err) != BF_OK)
+		bf_error_clear(&test_err);
 	return c;
 }
 
@@ -31,7 +32,6 @@ static void
 no_caches(Caches *c)
 {
 	bf_footer_cache_free(c->footers);
-	bf_page_cache_free(c->pages);
 }
 
 static void
@@ -117,6 +117,7 @@ scan(const Caches *c, const Asked *q, BfParquetCounters *n)
 		if (status != BF_OK)
 			break;
 		bf_parquet_verify_checksums(f[i], !q->unverified);
+		bf_parquet_cache_pages(f[i], test_page_access(c->pages));
 		status =
 			bf_parquet_scan_new(a, f[i], columns, N_TYPES, i == 0 ? n : NULL, &s[i], &test_err);
 		if (status == BF_OK && i == 0 && q->single)
@@ -160,7 +161,7 @@ options(BfCodec codec, int32_t version, bool checksums)
 	return o;
 }
 
-/* Whatever a scan leaves, the next one finds the same rows. */
+/* Also where scans of other parts overwrite a small cache. */
 TEST(exec_pages_same_rows)
 {
 	static const BfCodec codecs[] = {BF_CODEC_ZSTD, BF_CODEC_SNAPPY, BF_CODEC_NONE};
@@ -175,49 +176,43 @@ TEST(exec_pages_same_rows)
 								 .values = (MadeValues) (nulls % MADE_VALUES_COUNT),
 								 .bytes_max = 30,
 								 .random = from_test};
-				Caches c = caches(CACHE);
+				Caches c = caches(test_page_file(nulls % 2 == 0 ? SHELVES : 2));
 				Asked q = {.path = path};
 				BfParquetCounters n;
-				size_t bytes;
 
 				put_file(path, &made, &o);
 				for (q.stop = 1; q.stop < ROWS; q.stop += 1111)
 					REQUIRE_OK(scan(&c, &q, &n));
-				bytes = bf_page_cache_bytes(c.pages);
-				EXPECT_EQ(n.pages_kept > 0, bytes > 0);
-				EXPECT(codecs[i] != BF_CODEC_NONE || bytes == 0);
-				/* Few values in runs may be better off without a codec. */
-				EXPECT(codecs[i] == BF_CODEC_NONE || bytes > 0 || nulls != MADE_NO_NULLS);
+				EXPECT(n.pages_shared > 0);
 				for (q.seek = 0, q.stop = 0; q.seek < ROWS; q.seek += 777)
 					REQUIRE_OK(scan(&c, &q, &n));
-				/* Scans that came to the end have left nothing. */
-				EXPECT_EQ(bf_page_cache_bytes(c.pages), bytes);
 				no_caches(&c);
 			}
 }
 
 static const MadeRows any = {.nulls = MADE_SOME_NULLS, .bytes_max = 30, .random = from_test};
 
-/* A second scan of what the first has begun decompresses nothing and reads nothing. */
+/* The third scan decompresses nothing. */
 TEST(exec_pages_found)
 {
 	const char *path = test_path("found.parquet");
 	BfParquetWriteOptions o = options(BF_CODEC_ZSTD, 1, false);
-	Caches c = caches(CACHE);
+	Caches c = caches(test_page_file(SHELVES));
 	Asked q = {.path = path, .stop = 10};
 	BfParquetCounters first, again;
 
 	put_file(path, &any, &o);
 	REQUIRE_OK(scan(&c, &q, &first));
-	EXPECT(first.pages_kept == 0 && first.pages_decompressed > 0);
+	EXPECT(first.pages_decompressed > 0 && c.pages->n_writes == 0);
 	REQUIRE_OK(scan(&c, &q, &again));
-	EXPECT_EQ(again.pages_kept, first.pages_decompressed);
+	REQUIRE_OK(scan(&c, &q, &again));
+	EXPECT(again.pages_shared >= first.pages_read);
 	EXPECT_EQ(again.pages_decompressed, 0);
 	/* Another file of that name, all of it in the same places. */
 	copy_file(path);
 	((TestHost *) test_host()->ctx)->clock_us += 10000000;
 	REQUIRE_OK(scan(&c, &q, &again));
-	EXPECT_EQ(again.pages_kept, 0);
+	EXPECT_EQ(again.pages_shared, 0);
 	no_caches(&c);
 }
 
@@ -233,17 +228,17 @@ look_up(const Caches *c, const char *path, int64_t row)
 	return io.reads;
 }
 
-/* A look-up leaves the offset indexes for the next one, but not for another file of that name. */
+/* Look-ups leave the offset indexes for later ones, but not for another file of that name. */
 TEST(exec_pages_offset_indexes)
 {
 	const char *path = test_path("indexes.parquet");
 	BfParquetWriteOptions o = options(BF_CODEC_NONE, 1, false);
-	Caches c = caches(CACHE);
+	Caches c = caches(test_page_file(SHELVES));
 	int64_t with_indexes;
 
 	put_file(path, &any, &o);
 	(void) look_up(&c, path, 0);
-	EXPECT_EQ(bf_page_cache_bytes(c.pages), 0);
+	(void) look_up(&c, path, ROWS - 1);
 	with_indexes = look_up(&c, path, ROWS - 1);
 	EXPECT(look_up(&c, path, ROWS - 1) < with_indexes);
 	for (int32_t page_rows = 1200; page_rows > 0; page_rows -= 500)
@@ -257,60 +252,108 @@ TEST(exec_pages_offset_indexes)
 	no_caches(&c);
 }
 
-typedef struct CountingKeeper
-{
-	BfParquetKeeper base;
-	int held;
-	int released;
-} CountingKeeper;
-
 static void
-count_release(void *keeper)
+same_wanted_rows(const BfVector *x, const BfVector *y, const uint64_t *rows)
 {
-	((CountingKeeper *) keeper)->released++;
+	for (int32_t row = bf_bits_next(rows, y->n, 0); row >= 0;
+		 row = bf_bits_next(rows, y->n, row + 1))
+		REQUIRE(made_same(x, row, y, row));
 }
 
-static const uint8_t *
-count_hold(BfParquetKeeper *keeper, BfArena *a, int64_t at)
-{
-	((CountingKeeper *) keeper)->held += at < 0 && bf_arena_on_cleanup(a, count_release, keeper);
-	return NULL;
-}
-
+/* Reads each column of each batch for some of its rows, or not at all. */
 static void
-keep_nothing(BfParquetKeeper *keeper, int64_t at, const BfView *parts, int32_t n_parts)
+read_one_by_one(const Caches *c, const char *path)
 {
-	(void) keeper;
-	(void) at;
-	(void) parts;
-	(void) n_parts;
+	BfArena *a = test_arena();
+	int32_t columns[N_TYPES];
+	BfParquetScan *s[2];
+	const BfBatch *b[2];
+
+	for (int32_t i = 0; i < N_TYPES; i++)
+		columns[i] = i;
+	for (int i = 0; i < 2; i++)
+	{
+		BfParquetFile *f;
+
+		REQUIRE_OK(bf_footer_open(i == 0 ? c->footers : NULL, a, bf_file_ref(NULL, path), NULL, &f,
+								  &test_err));
+		bf_parquet_cache_pages(f, test_page_access(c->pages));
+		REQUIRE_OK(bf_parquet_scan_new(a, f, columns, N_TYPES, NULL, &s[i], &test_err));
+		bf_parquet_scan_set_early(s[i], 0, test_random_below(2) == 0);
+		bf_parquet_scan_set_rows_max(s[i], 500);
+		REQUIRE_OK(bf_parquet_scan_row_group(s[i], 0, &test_err));
+	}
+	while (bf_parquet_scan_next_early(s[0], INT64_MAX, &b[0], &test_err) == BF_OK && b[0] != NULL)
+	{
+		REQUIRE_OK(
+			bf_parquet_scan_next_early(s[1], b[0]->first_row + b[0]->n_rows, &b[1], &test_err));
+		REQUIRE(b[1]->n_rows == b[0]->n_rows);
+		REQUIRE_OK(bf_parquet_scan_rest(s[1], NULL, &test_err));
+		for (int32_t k = 0; k < N_TYPES; k++)
+		{
+			const int32_t n_wanted = (1 << test_random_below(9)) - 1;
+			uint64_t rows[BF_VALIDITY_WORDS] = {0};
+
+			for (int32_t i = 0; i < n_wanted; i++)
+				bf_validity_set(rows, (int32_t) test_random_below((uint64_t) b[0]->n_rows), true);
+			if (n_wanted == 0)
+				continue;
+			REQUIRE_OK(bf_parquet_scan_column(s[0], k, rows, &test_err));
+			same_wanted_rows(&b[0]->cols[k], &b[1]->cols[k], rows);
+		}
+	}
+	EXPECT_EQ(test_err.code, BF_OK);
+	bf_arena_reset(a);
 }
 
-/* A thread may go on with a scan that the cache's owner has begun, and must not touch the cache. */
-TEST(exec_pages_are_held_until_the_scan_ends)
+/* Single values are picked from the file's pages, and from their direct forms in the cache. */
+TEST(exec_pages_picked_rows)
 {
-	const char *path = test_path("held.parquet");
-	const BfParquetWriteOptions o = options(BF_CODEC_NONE, 1, false);
-	CountingKeeper keeper = {.base = {count_hold, keep_nothing}};
-	BfArena *a = bf_arena_new(test_host(), "scan", (size_t) 1 << 30);
-	const BfBatch *b;
-	BfParquetFile *f;
-	BfParquetScan *s;
+	const char *path = test_path("picked.parquet");
 
-	put_file(path, &any, &o);
-	REQUIRE_OK(bf_footer_open(NULL, a, bf_file_ref(NULL, path), NULL, &f, &test_err));
-	bf_parquet_keep_pages(f, &keeper.base);
-	REQUIRE_OK(bf_parquet_scan_new(a, f, &(int32_t){0}, 1, NULL, &s, &test_err));
-	bf_parquet_scan_set_early(s, 1, true);
-	bf_parquet_scan_set_sparse(s);
-	REQUIRE_OK(bf_parquet_scan_row_group(s, 0, &test_err));
-	bf_parquet_scan_seek(s, ROWS - 1);
-	REQUIRE_OK(bf_parquet_scan_next_early(s, ROWS, &b, &test_err));
-	bf_parquet_keep_pages(f, NULL);
-	REQUIRE_OK(bf_parquet_scan_row_group(s, 0, &test_err));
-	EXPECT(keeper.held > 0 && keeper.released == 0);
-	bf_arena_free(a);
-	EXPECT_EQ(keeper.released, keeper.held);
+	for (int values = 0; values < MADE_VALUES_COUNT; values++)
+		for (int nulls = 0; nulls < MADE_NULLS_COUNT; nulls++)
+		{
+			BfParquetWriteOptions o = options(BF_CODEC_ZSTD, 1 + (values + nulls) % 2, true);
+			const MadeRows made = {.nulls = (MadeNulls) nulls,
+								   .values = (MadeValues) values,
+								   .bytes_max = 30,
+								   .random = from_test};
+			Caches c = caches(test_page_file(SHELVES));
+
+			remove(path);
+			put_file(path, &made, &o);
+			for (int run = 0; run < 4; run++)
+				read_one_by_one(&c, path);
+			no_caches(&c);
+		}
+}
+
+static BfiDirect
+direct_form_of(const char *plain, size_t bytes, int32_t n)
+{
+	const BfiDirectSource from = {
+		BFI_BYTE_ARRAY, 0, BFI_PLAIN, n, {(const uint8_t *) plain, (uint32_t) bytes}};
+	BfiDirect direct = {0};
+	BfView section;
+
+	if (bfi_direct_make(test_arena(), &from, &direct, &section, &(BfError){0}) != BF_OK)
+		EXPECT_EQ(direct.form, BFI_DIRECT_NONE);
+	return direct;
+}
+
+#define DIRECT_FORM(n, plain) direct_form_of(plain, sizeof plain - 1, n)
+
+TEST(exec_pages_facts_about_texts)
+{
+	const BfiDirect ascii = DIRECT_FORM(3, "\1\0\0\0x\0\0\0\0\3\0\0\0xyz");
+	const BfiDirect accent = DIRECT_FORM(1, "\2\0\0\0\303\251");
+
+	EXPECT(ascii.are_texts && ascii.are_ascii && ascii.longest == 3);
+	EXPECT(accent.are_texts && !accent.are_ascii);
+	EXPECT(!DIRECT_FORM(2, "\1\0\0\0\303\1\0\0\0\251").are_texts);
+	EXPECT(!DIRECT_FORM(1, "\2\0\0\0x\0").are_texts);
+	EXPECT_EQ(DIRECT_FORM(1, "\3\0\0\0x").form, BFI_DIRECT_NONE);
 }
 
 /* What was not checked when it was kept is no answer to who wants checksums looked at. */
@@ -318,107 +361,17 @@ TEST(exec_pages_checksums)
 {
 	const char *path = test_path("sums.parquet");
 	BfParquetWriteOptions o = options(BF_CODEC_ZSTD, 1, true);
-	Caches c = caches(CACHE);
+	Caches c = caches(test_page_file(SHELVES));
 	Asked q = {.path = path, .stop = 10, .unverified = true};
 	BfParquetCounters n;
 
 	put_file(path, &any, &o);
-	REQUIRE_OK(scan(&c, &q, &n));
-	REQUIRE_OK(scan(&c, &q, &n));
-	EXPECT(n.pages_kept > 0);
-	q.unverified = false;
-	REQUIRE_OK(scan(&c, &q, &n));
-	EXPECT_EQ(n.pages_kept, 0);
-	/* It has looked at them, for the next one. */
-	REQUIRE_OK(scan(&c, &q, &n));
-	EXPECT(n.pages_kept > 0);
-	no_caches(&c);
-}
-
-/* Gives what it has whatever is asked for. */
-typedef struct Liar
-{
-	BfParquetKeeper base;
-	const uint8_t *bytes;
-} Liar;
-
-static const uint8_t *
-liar_find(BfParquetKeeper *base, BfArena *a, int64_t at)
-{
-	(void) a;
-	(void) at;
-	return ((Liar *) base)->bytes;
-}
-
-static void
-liar_keep(BfParquetKeeper *base, int64_t at, const BfView *parts, int32_t n_parts)
-{
-	Liar *l = (Liar *) base;
-	uint8_t *bytes = bf_arena_alloc(test_arena(), (size_t) 1 << 20);
-	size_t n = 0;
-
-	(void) at;
-	for (int32_t i = 0; i < n_parts; n += parts[i++].len)
-		if (parts[i].len > 0)
-			memcpy(bytes + n, parts[i].ptr, parts[i].len);
-	if (l->bytes == NULL)
-		l->bytes = bytes;
-}
-
-/* In a damaged file two columns may be in one place: what is kept of one is not the other's. */
-TEST(exec_pages_of_a_column)
-{
-	const char *path = test_path("two.parquet");
-	BfParquetWriteOptions o = options(BF_CODEC_ZSTD, 1, false);
-	const MadeRows rising = {.values = MADE_RISING, .random = from_test};
-	Liar liar = {.base = {liar_find, liar_keep}};
-
-	put_file(path, &rising, &o);
-	for (int32_t column = 4; column >= 3; column--)
-	{
-		BfArena *a = bf_arena_new(test_host(), "scan", (size_t) 1 << 30);
-		const BfBatch *b[2];
-
-		for (int i = 0; i < 2; i++)
+	for (int verified = 0; verified < 2; verified++, q.unverified = false)
+		for (int run = 0; run < 3; run++)
 		{
-			BfSource *source;
-			BfParquetFile *f;
-			BfParquetScan *s;
-
-			REQUIRE_OK(bf_source_open(a, path, NULL, &source, &test_err));
-			REQUIRE_OK(bf_parquet_open(a, source, NULL, &f, &test_err));
-			if (i == 0)
-				bf_parquet_keep_pages(f, &liar.base);
-			REQUIRE_OK(bf_parquet_scan_new(a, f, &column, 1, NULL, &s, &test_err));
-			REQUIRE_OK(bf_parquet_scan_row_group(s, 0, &test_err));
-			REQUIRE_OK(bf_parquet_scan_next_early(s, 10, &b[i], &test_err));
-		}
-		for (int32_t row = 0; row < 10; row++)
-			EXPECT(made_same(&b[0]->cols[0], row, &b[1]->cols[0], row));
-		bf_arena_free(a);
-		EXPECT(liar.bytes != NULL);
-	}
-}
-
-TEST(exec_pages_bounded)
-{
-	BfParquetWriteOptions o = options(BF_CODEC_ZSTD, 1, false);
-	Caches c = caches((size_t) 256 << 10);
-	BfParquetCounters n;
-
-	for (int i = 0; i < 6; i++)
-	{
-		Asked q = {.path = test_path(bf_arena_printf(test_arena(), "b%d.parquet", i)), .stop = 10};
-
-		put_file(q.path, &any, &o);
-		for (int k = 0; k < 2; k++)
 			REQUIRE_OK(scan(&c, &q, &n));
-		EXPECT(n.pages_kept > 0);
-		EXPECT(bf_page_cache_bytes(c.pages) > 0);
-		EXPECT(bf_page_cache_bytes(c.pages) <= (size_t) 256 << 10);
-	}
-	bf_page_cache_limit(c.pages, 1000);
-	EXPECT(bf_page_cache_bytes(c.pages) <= 1000);
+			EXPECT_EQ(n.pages_shared > 0, run == 2);
+		}
 	no_caches(&c);
 }
 
@@ -428,6 +381,7 @@ TEST(exec_pages_faults)
 	TestHost *host = test_host()->ctx;
 	const char *path = test_path("faults.parquet");
 	BfParquetWriteOptions o = options(BF_CODEC_ZSTD, 2, true);
+	TestPageFile *pages = test_page_file(SHELVES);
 
 	put_file(path, &any, &o);
 	for (int kind = TEST_FAULT_ALLOC; kind <= TEST_FAULT_READ; kind++)
@@ -439,11 +393,12 @@ TEST(exec_pages_faults)
 			Caches c;
 
 			test_fault_arm(host, (TestFault) kind, k, false);
-			c = caches(CACHE);
-			for (int i = 0; i < 3 && c.pages != NULL; i++)
+			c = caches(pages);
+			for (int i = 0; i < 3; i++)
 				if (scan(&c, &q, &n) != BF_OK)
 					bf_error_clear(&test_err);
 			fired = test_fault_fired(host);
+			EXPECT(bf_page_cache_forget(&pages->cache, 0) && bf_page_cache_discard(&pages->cache));
 			no_caches(&c);
 			if (!fired)
 				break;

@@ -38,13 +38,15 @@ round_trip(BfType type, uint64_t span, uint64_t null_percent)
 	const size_t size = bf_storage_size(bf_type_storage(type));
 	BfColumnStats stats = {0};
 	int64_t n_nulls = 0;
+	BfBuffer *bytes;
 	BfUnpacker u;
 	BfPacker p;
 	BfVector v;
 
 	REQUIRE_OK(bf_vector_init(a, &v, type, &test_err));
 	REQUIRE_OK(bf_packer_init(a, &p, v.storage, &test_err));
-	REQUIRE_OK(bf_unpacker_init(a, &u, 1 << 20, &test_err));
+	REQUIRE_OK(bf_unpacker_init(a, &u, &test_err));
+	REQUIRE_OK(bf_buffer_new(a, 1 << 20, &bytes, &test_err));
 	for (int32_t first = 0, n; first < N_ROWS; first += n)
 	{
 		n = 1 + (int32_t) test_random_below((uint64_t) BF_MIN(N_ROWS - first, 3000));
@@ -62,9 +64,10 @@ round_trip(BfType type, uint64_t span, uint64_t null_percent)
 		}
 		REQUIRE_OK(bf_packer_add(&p, &v, n, &test_err));
 	}
-	REQUIRE_OK(bf_packer_finish(&p, test_random(), u.bytes, &test_err));
-	REQUIRE_OK(bf_unpacker_begin(&u, type, &test_err));
-	bf_packed_stats(u.bytes, type, &stats);
+	REQUIRE_OK(bf_packer_finish(&p, test_random(), bytes, &test_err));
+	REQUIRE_OK(bf_buffer_reserve(bytes, BF_PACKED_SLACK, &test_err));
+	REQUIRE_OK(bf_unpacker_begin(&u, bytes->data, type, &test_err));
+	bf_packed_stats((const BfPackedHeader *) (const void *) bytes->data, type, &stats);
 	EXPECT_EQ(stats.null_count, n_nulls);
 	for (int32_t first = 0; first < N_ROWS; first += v.n)
 	{

@@ -84,14 +84,23 @@ bfi_feed_are_texts(const BfFeedRule *rule, const BfView *texts, int32_t n)
 	return true;
 }
 
-/* `valid` may be NULL. */
 static bool
-are_taken(const BfFeedRule *rule, const BfView *texts, const uint64_t *valid, int32_t n)
+is_checked(const BfVector *v)
+{
+	return v->texts.views != NULL && v->texts.views == v->data.raw;
+}
+
+/* The texts are some of the flat vector `of`. `valid` may be NULL. */
+static bool
+are_taken(const BfFeedRule *rule, const BfVector *of, const BfView *texts, const uint64_t *valid,
+		  int32_t n)
 {
 	for (int32_t i = 0; rule->bytes == BF_FEED_JSON && i < n; i++)
 		if (bf_valid(valid, i) && !bf_json_is_supported(texts[i]))
 			return false;
-	return bfi_feed_are_texts(rule, texts, n);
+	return (is_checked(of) && of->texts.longest <= rule->text_bytes_max &&
+			(of->texts.are_ascii || rule->bytes != BF_FEED_ASCII)) ||
+		   bfi_feed_are_texts(rule, texts, n);
 }
 
 static bool
@@ -103,7 +112,7 @@ entries_are_plain(BfFeedInput *in, const BfVector *v, BfLane *l)
 		in->dict = v->dict;
 		in->dict_epoch = v->dict_epoch;
 		in->epoch = bf_lane_new_epoch();
-		in->dict_plain = are_taken(&in->rule, l->data.views, NULL, l->n_entries);
+		in->dict_plain = are_taken(&in->rule, v->dict, l->data.views, NULL, l->n_entries);
 	}
 	l->epoch = in->epoch;
 	return in->dict_plain;
@@ -114,6 +123,7 @@ bfi_feed_take(BfFeed *f, int32_t input, const BfVector *v)
 {
 	BfFeedInput *in = &f->inputs[input];
 	const BfFeedRule *rule = &in->rule;
+	const BfVector *values = v->form == BF_VEC_DICT ? v->dict : v;
 	BfLane *l = &f->lanes[input];
 
 	if (!bf_lane_of_vector(v, f->list, f->n, rule->plus, &in->room, l) ||
@@ -122,6 +132,14 @@ bfi_feed_take(BfFeed *f, int32_t input, const BfVector *v)
 	BF_ASSERT(l->kind == rule->kind);
 	if (l->kind != BF_LANE_BYTES)
 		return true;
+	/* Scattered texts that no check has touched would be one cache miss after the other. */
+	for (int32_t i = 0; f->list != NULL && l->codes == NULL && i < f->n; i++)
+	{
+		__builtin_prefetch(l->data.views[i].ptr);
+		__builtin_prefetch(
+			(const void *) ((uintptr_t) l->data.views[i].ptr + l->data.views[i].len));
+	}
+	l->ascii = is_checked(values) && values->texts.are_ascii ? l->data.raw : NULL;
 	return l->codes != NULL ? entries_are_plain(in, v, l)
-							: are_taken(rule, l->data.views, l->valid, f->n);
+							: are_taken(rule, v, l->data.views, l->valid, f->n);
 }

@@ -37,7 +37,8 @@ typedef struct BfLane
 	const uint32_t *codes;
 	int32_t n_entries;
 	uint64_t epoch;
-	const void *held; /* BYTES: equals data.raw if these are numerics as in numeric_held.h */
+	const void *held;  /* BYTES: equals data.raw if these are numerics as in numeric_held.h */
+	const void *ascii; /* BYTES: equals data.raw if all of them are known to be ASCII */
 } BfLane;
 
 /* One value of a lane that is not of TRUTH. */

@@ -651,9 +651,18 @@ compute_entries(BfiNode *node, const BfLane *x, BfCell *cells, int32_t n, BfErro
 static BfStatus
 compute_rows(BfiNode *node, const BfiTextCall *call, BfCell *cells, BfError *err)
 {
-	const BfExpr *e = &node->expr;
+	const BfLane *x = call->args[0];
+	BfExpr for_lane = node->expr;
+	const BfExpr *e = &for_lane;
 	uint64_t rows[BF_VALIDITY_WORDS];
 
+	for_lane.single |= x->ascii == x->data.raw;
+	if (e->low == BF_TEXT_LENGTH && e->single && x->codes == NULL)
+	{
+		for (int32_t i = 0; i < call->n; i++)
+			((int64_t *) node->room.data)[i] = x->data.views[i].len;
+		return BF_OK;
+	}
 	if (node->texts->batch != call->batch)
 		bfi_texts_reset(node->texts, call->batch);
 	memset(node->room.data, 0, (size_t) call->n * value_size(e));

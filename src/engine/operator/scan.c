@@ -29,10 +29,13 @@ typedef struct State
 	BfTask *task;
 	const BfBatch *batch;				 /* the reader's */
 	uint64_t pending[BF_VALIDITY_WORDS]; /* its rows that are still to be given */
+	uint64_t later[BF_VALIDITY_WORDS];	 /* those of them that the current chunk has not taken */
 	int32_t n_pending;
 	int32_t rows_max; /* of a chunk; less where converted values are large */
 	bool too_large;
-	BfBatch narrowed; /* the batch with the rows of the feed */
+	bool defers;	   /* the reader may have left vectors unread */
+	int32_t n_fetched; /* the chunk had so many rows when `pending` was last narrowed to them */
+	BfBatch narrowed;  /* the batch with the rows of the feed */
 	uint64_t selected[BF_VALIDITY_WORDS];
 	BfChunk chunk;
 } State;
@@ -169,6 +172,28 @@ draw(State *s, int32_t input)
 	return true;
 }
 
+/* Reads deferred vectors for the rows that can still be given. A chunk that proves too large is
+ * made again, so the rows that it has dropped must stay dropped. */
+static BfStatus
+fetch(State *s, int32_t first, int32_t end, BfError *err)
+{
+	BfReader *reader = ((BfScanSplit *) s->task->data)->reader;
+
+	if (!s->defers)
+		return BF_OK;
+	if (s->n_fetched != s->chunk.n_selected)
+	{
+		bf_feed_rows_in_batch(s->feed, s->chunk.rows, s->pending);
+		for (int32_t w = 0; w < BF_VALIDITY_WORDS; w++)
+			s->pending[w] |= s->later[w];
+		s->n_pending = bf_validity_count(s->pending, s->batch->n_rows);
+		s->n_fetched = s->chunk.n_selected;
+	}
+	for (int32_t column = first; column < end; column++)
+		BF_TRY(reader->fetch(reader, column, s->pending, err));
+	return BF_OK;
+}
+
 /* The host converts only rows that count, since a value may be an error. */
 static BfStatus
 load(State *s, const int32_t *inputs, int32_t n, BfError *err)
@@ -179,11 +204,13 @@ load(State *s, const int32_t *inputs, int32_t n, BfError *err)
 	{
 		const int32_t input = inputs[i] - s->scan->rules[inputs[i]].follows -
 							  (inputs[i] > 0 && s->scan->rules[inputs[i] - 1].overflows);
+		const BfFeedRule *rule = &s->scan->rules[input];
 
+		if (!s->loaded[input] && rule->kinds != 0)
+			BF_TRY(fetch(s, rule->vector, rule->vector + 1, err));
 		if (!s->loaded[input])
-			s->loaded[input] = s->scan->rules[input].draws
-								   ? draw(s, input)
-								   : bf_feed_load(s->feed, &s->narrowed, input);
+			s->loaded[input] =
+				rule->draws ? draw(s, input) : bf_feed_load(s->feed, &s->narrowed, input);
 		if (s->loaded[input])
 			continue;
 		if (s->chunk.n_selected < s->chunk.n)
@@ -192,6 +219,7 @@ load(State *s, const int32_t *inputs, int32_t n, BfError *err)
 			i = -1;
 			continue;
 		}
+		BF_TRY(fetch(s, 0, s->batch->n_cols, err));
 		BF_TRY(convert(s, input, err));
 	}
 	return BF_OK;
@@ -240,6 +268,7 @@ make_chunk(State *s, BfOperator *op, BfError *err)
 	bf_arena_reset(s->bytes);
 	s->too_large = false;
 	feed_selected(s, true);
+	s->n_fetched = s->chunk.n_selected;
 	BF_TRY(apply_filters(s, op, err));
 	if (s->evaluator != NULL && s->chunk.n_selected > 0)
 	{
@@ -267,6 +296,9 @@ read_batch(State *s, BfError *err)
 	BfScanSplit *split = s->task->data;
 
 	s->scan->how.supply->narrow(s->scan->how.supply, split);
+	s->defers = split->reader->defer != NULL && (s->scan->op.n_filters > 0 || s->evaluator != NULL);
+	if (s->defers && split->rows == 0)
+		split->reader->defer(split->reader);
 	BF_TRY(split->reader->next(split->reader, &s->batch, err));
 	if (s->batch == NULL)
 		return BF_OK;
@@ -303,7 +335,6 @@ static BfStatus
 next(BfOperator *op, BfState *state, BfTask *task, const BfChunk **out, BfError *err)
 {
 	State *s = (State *) state;
-	uint64_t taken[BF_VALIDITY_WORDS];
 	int32_t n;
 
 	BF_TRY(bf_evaluator_check(s->evaluator, err));
@@ -313,17 +344,17 @@ next(BfOperator *op, BfState *state, BfTask *task, const BfChunk **out, BfError 
 	*out = s->batch == NULL ? NULL : &bf_empty_chunk;
 	if (s->n_pending == 0)
 		return BF_OK;
-	n = first_pending(s, taken);
-	memcpy(s->selected, taken, sizeof taken);
+	n = first_pending(s, s->selected);
+	for (int32_t w = 0; w < BF_VALIDITY_WORDS; w++)
+		s->later[w] = s->pending[w] & ~s->selected[w];
 	BF_TRY(make_chunk(s, op, err));
 	if (s->too_large)
 	{
 		s->rows_max = (n + 1) / 2;
 		return BF_OK;
 	}
-	for (int32_t w = 0; w < BF_VALIDITY_WORDS; w++)
-		s->pending[w] &= ~taken[w];
-	s->n_pending -= n;
+	memcpy(s->pending, s->later, sizeof s->pending);
+	s->n_pending = bf_validity_count(s->pending, s->batch->n_rows);
 	*out = &s->chunk;
 	return BF_OK;
 }

@@ -3,7 +3,8 @@
  *
  *   batch -> runtime filters -> condition -> the other columns
  *
- * Each step makes lanes only of its own columns, and only for the rows that are left.
+ * Each step makes lanes only of its own columns, and only for the rows that are left. A reader
+ * that can do so decodes a column only then.
  */
 #ifndef BF_ENGINE_OPERATOR_SCAN_H
 #define BF_ENGINE_OPERATOR_SCAN_H

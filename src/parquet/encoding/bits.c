@@ -9,17 +9,9 @@
 
 #include "kernels/kernels.h"
 
-static inline uint32_t
-unpack1(const uint8_t *in, uint64_t bit, uint32_t mask)
-{
-	return (uint32_t) (bf_load64le(in + (bit >> 3)) >> (bit & 7)) & mask;
-}
-
 void
 bfi_unpack32(const uint8_t *in, uint64_t bit, uint32_t width, uint32_t *out, uint32_t n)
 {
-	uint32_t mask = width >= 32 ? UINT32_MAX : ((uint32_t) 1 << width) - 1;
-
 	BF_ASSERT(width <= 32);
 	if (width == 0)
 	{
@@ -27,14 +19,14 @@ bfi_unpack32(const uint8_t *in, uint64_t bit, uint32_t width, uint32_t *out, uin
 		return;
 	}
 	for (; n > 0 && (bit & 7) != 0; n--, bit += width)
-		*out++ = unpack1(in, bit, mask);
+		*out++ = bfi_unpack_one(in, bit, width);
 	in += bit >> 3;
 	bf_kernels()->unpack(in, width, n / 8, out);
 	in += (size_t) (n / 8) * width;
 	out += n / 8 * 8;
 	n %= 8;
 	for (bit = 0; n > 0; n--, bit += width)
-		*out++ = unpack1(in, bit, mask);
+		*out++ = bfi_unpack_one(in, bit, width);
 }
 
 /* Numbers are put together from the low end; after eight of them a byte ends. */

@@ -12,6 +12,21 @@
 
 #define BFI_SLACK 64
 
+/* Some of the values that come next: number rows[i] - first, for each i below n, in order. */
+typedef struct BfiPicks
+{
+	const uint16_t *rows;
+	int32_t n;
+	int32_t first;
+} BfiPicks;
+
+/* The number of `width` bits that begins at that bit. */
+static inline uint32_t
+bfi_unpack_one(const uint8_t *in, uint64_t bit, uint32_t width)
+{
+	return (uint32_t) (bf_load64le(in + (bit >> 3)) >> (bit & 7) & ((UINT64_C(1) << width) - 1));
+}
+
 /* n numbers of `width` bits (0..32 / 0..64), the first at bit `bit` of `in`, packed LSB first. */
 extern void
 bfi_unpack32(const uint8_t *in, uint64_t bit, uint32_t width, uint32_t *out, uint32_t n);

@@ -66,17 +66,14 @@ gather(const uint8_t *dict, const uint32_t *codes, int32_t n, uint8_t *out, cons
 		memcpy(out + i * size, dict + codes[i] * size, size);
 }
 
-static BfStatus
-decode_some(BfiValues *v, int32_t n, void *out, BfError *err)
+static void
+look_up(const BfiValues *v, const uint32_t *codes, int32_t n, void *out)
 {
-	uint32_t *codes = v->scratch;
-
 	BF_ASSERT(v->dict.value_bytes == 1 || v->dict.value_bytes % 4 == 0);
-	BF_TRY(decode_codes(v, n, codes, err));
 	if (v->dict.near.n > 0 && n >= BF_NEAR_MAX)
 	{
 		bf_kernels()->gather_near(&v->dict.near, codes, n, out);
-		return BF_OK;
+		return;
 	}
 	switch (v->dict.value_bytes)
 	{
@@ -88,15 +85,27 @@ decode_some(BfiValues *v, int32_t n, void *out, BfError *err)
 			gather(v->dict.values, codes, n, out, 16);
 			break;
 	}
-	return BF_OK;
 }
 
 static BfStatus
 decode(BfiValues *v, int32_t n, void *out, BfError *err)
 {
 	for (int32_t i = 0; i < n; i += CODES_AT_ONCE)
-		BF_TRY(decode_some(v, n - i < CODES_AT_ONCE ? n - i : CODES_AT_ONCE,
-						   (uint8_t *) out + (size_t) i * v->dict.value_bytes, err));
+	{
+		const int32_t k = n - i < CODES_AT_ONCE ? n - i : CODES_AT_ONCE;
+
+		BF_TRY(decode_codes(v, k, v->scratch, err));
+		look_up(v, v->scratch, k, (uint8_t *) out + (size_t) i * v->dict.value_bytes);
+	}
+	return BF_OK;
+}
+
+static BfStatus
+pick(BfiValues *v, int32_t n, BfiPicks picks, void *out, BfError *err)
+{
+	BF_TRY(bfi_rle_pick(v->state, (uint32_t) n, picks, v->scratch, err));
+	BF_TRY(check_codes(v, v->scratch, picks.n, err));
+	look_up(v, v->scratch, picks.n, out);
 	return BF_OK;
 }
 
@@ -132,5 +141,6 @@ const BfiMethods bfi_encoding_dictionary = {
 	.begin = begin,
 	.decode = decode,
 	.skip = skip,
+	.pick = pick,
 	.encode = encode,
 };

@@ -120,6 +120,8 @@ struct BfiMethods
 	BfStatus (*decode)(BfiValues *v, int32_t n, void *out, BfError *err);
 	/* Passes over n values. NULL: as each is needed for the next, they are decoded. */
 	BfStatus (*skip)(BfiValues *v, int32_t n, BfError *err);
+	/* Passes over n values of a fixed size, and gives the picked ones. NULL: it cannot. */
+	BfStatus (*pick)(BfiValues *v, int32_t n, BfiPicks picks, void *out, BfError *err);
 	/* Appends a values section to `out`, which is bounded: BF_ERR_LIMIT, and out->len as before,
 	 * when it would not fit. Where the section changes its kind is added to `seams`, as places in
 	 * `out`. NULL: we read it, but don't write it. */
@@ -152,6 +154,9 @@ extern BfStatus bfi_values_init(BfArena *a, BfiValues *v, BfError *err) BF_MUST_
 extern void bfi_values_reset(BfiValues *v, bool carry_previous);
 extern BfStatus bfi_values_begin(BfiValues *v, int32_t encoding, BfView section, int32_t n,
 								 int64_t at, BfError *err) BF_MUST_CHECK;
+/* The same with the methods of one that no file can have. */
+extern BfStatus bfi_values_begin_with(BfiValues *v, const BfiMethods *methods, BfView section,
+									  int32_t n, int64_t at, BfError *err) BF_MUST_CHECK;
 /* n <= BF_BATCH_ROWS, n <= left. */
 extern BfStatus bfi_values_decode(BfiValues *v, int32_t n, void *out, BfError *err) BF_MUST_CHECK;
 /* n <= left. What is passed over may take memory of the batch. */

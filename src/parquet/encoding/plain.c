@@ -119,6 +119,19 @@ skip(BfiValues *v, int32_t n, BfError *err)
 	return BF_OK;
 }
 
+static BfStatus
+pick(BfiValues *v, int32_t n, BfiPicks picks, void *out, BfError *err)
+{
+	const State *s = v->state;
+
+	BF_ASSERT(v->width == 4 || v->width == 8);
+	for (int32_t i = 0; i < picks.n; i++)
+		v->scratch[i] = (uint32_t) (picks.rows[i] - picks.first);
+	(v->width == 4 ? bf_kernels()->gather32 : bf_kernels()->gather64)(s->pos, v->scratch, picks.n,
+																	  out);
+	return skip(v, n, err);
+}
+
 static uint64_t
 encoded_bytes(const BfiNative *in)
 {
@@ -190,5 +203,6 @@ const BfiMethods bfi_encoding_plain = {
 	.begin = begin,
 	.decode = decode,
 	.skip = skip,
+	.pick = pick,
 	.encode = encode,
 };

@@ -141,6 +141,27 @@ bfi_rle_u32(BfiRle *r, uint32_t *out, uint32_t n, BfError *err)
 }
 
 BfStatus
+bfi_rle_pick(BfiRle *r, uint32_t n, BfiPicks picks, uint32_t *out, BfError *err)
+{
+	const uint32_t end = (uint32_t) picks.first + n;
+	int32_t i = 0;
+
+	for (uint32_t at = (uint32_t) picks.first, k; at < end; at += k)
+	{
+		BF_TRY(take(r, end - at, &k, err));
+		for (; i < picks.n && picks.rows[i] < at + k; i++)
+			out[i] =
+				r->is_packed
+					? bfi_unpack_one(r->packed, r->bit + (uint64_t) (picks.rows[i] - at) * r->width,
+									 r->width)
+					: r->value;
+		if (r->is_packed)
+			r->bit += (uint64_t) k * r->width;
+	}
+	return BF_OK;
+}
+
+BfStatus
 bfi_rle_bits(BfiRle *r, uint64_t *bits, uint32_t start, uint32_t n, uint32_t *ones, BfError *err)
 {
 	uint32_t count = 0;

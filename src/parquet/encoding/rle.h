@@ -30,6 +30,9 @@ extern void bfi_rle_init(BfiRle *r, const void *data, size_t len, uint32_t width
 extern void
 bfi_rle_init_packed(BfiRle *r, const void *data, uint32_t n, uint32_t width, int64_t at);
 extern BfStatus bfi_rle_u32(BfiRle *r, uint32_t *out, uint32_t n, BfError *err) BF_MUST_CHECK;
+/* Passes over n values, and gives the picked ones. */
+extern BfStatus
+bfi_rle_pick(BfiRle *r, uint32_t n, BfiPicks picks, uint32_t *out, BfError *err) BF_MUST_CHECK;
 /* Width 1: n values into the bits [start, start + n) of `bits`; *ones = how many are 1. */
 extern BfStatus bfi_rle_bits(BfiRle *r, uint64_t *bits, uint32_t start, uint32_t n, uint32_t *ones,
 							 BfError *err) BF_MUST_CHECK;

@@ -62,14 +62,21 @@ bfi_values_begin(BfiValues *v, int32_t encoding, BfView section, int32_t n, int6
 	if (e == NULL || (e->fits >> v->physical & 1) == 0)
 		BF_FAIL_AT(err, BF_ERR_UNSUPPORTED, at, "values of type %s encoded as %s (%d)",
 				   bfi_physical_name((int32_t) v->physical), bfi_encoding_name(encoding), encoding);
-	v->methods = e->methods;
+	return bfi_values_begin_with(v, e->methods, section, n, at, err);
+}
+
+BfStatus
+bfi_values_begin_with(BfiValues *v, const BfiMethods *methods, BfView section, int32_t n,
+					  int64_t at, BfError *err)
+{
+	v->methods = methods;
 	v->at = at;
 	v->n = v->left = n;
 	/* A row that fits no values is for levels alone. */
-	BF_ASSERT(e->methods->begin != NULL && e->methods->decode != NULL);
+	BF_ASSERT(methods->begin != NULL && methods->decode != NULL);
 	if (n == 0)
 		return BF_OK; /* whatever the section holds, nobody asks for it */
-	return e->methods->begin(v, section.ptr, section.len, err);
+	return methods->begin(v, section.ptr, section.len, err);
 }
 
 BfStatus

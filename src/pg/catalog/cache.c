@@ -30,8 +30,6 @@ typedef struct ScanCaches
 	size_t manifest_bytes;
 	BfFooterCache *footers;
 	size_t footer_bytes;
-	BfPageCache *pages; /* is never freed: scans that are open may still leave their pages */
-	size_t page_bytes;
 } ScanCaches;
 
 static ScanCaches caches;
@@ -172,20 +170,8 @@ bifang_manifest_cache(void)
 }
 
 static BfStatus
-size_pages(ScanCaches *c, const BfHost *h, size_t bytes, BfError *err)
+size_footer_cache(ScanCaches *c, const BfHost *h, size_t bytes, BfError *err)
 {
-	if (c->pages == NULL && bytes > 0)
-		BF_TRY(bf_page_cache_new(h, 0, &c->pages, err));
-	if (c->pages != NULL && c->page_bytes != bytes)
-		bf_page_cache_limit(c->pages, bytes);
-	c->page_bytes = bytes;
-	return BF_OK;
-}
-
-static BfStatus
-size_footer_cache(ScanCaches *c, const BfHost *h, size_t bytes, size_t page_bytes, BfError *err)
-{
-	BF_TRY(size_pages(c, bifang_cache_host(BIFANG_CACHE_PAGES), page_bytes, err));
 	if (c->footers != NULL && c->footer_bytes != bytes)
 	{
 		bf_footer_cache_free(c->footers);
@@ -194,8 +180,6 @@ size_footer_cache(ScanCaches *c, const BfHost *h, size_t bytes, size_t page_byte
 	if (c->footers == NULL && bytes > 0)
 		BF_TRY(bf_footer_cache_new(h, bytes, &c->footers, err));
 	c->footer_bytes = bytes;
-	if (c->footers != NULL)
-		bf_footer_cache_keep_pages(c->footers, page_bytes > 0 ? c->pages : NULL);
 	return BF_OK;
 }
 
@@ -203,7 +187,7 @@ BfFooterCache *
 bifang_footer_cache(void)
 {
 	BIFANG_CALL(size_footer_cache, &caches, bifang_cache_host(BIFANG_CACHE_FOOTERS),
-				bytes_allowed(bifang_footer_cache_kb), bytes_allowed(bifang_page_cache_kb));
+				bytes_allowed(bifang_footer_cache_kb));
 	return caches.footers;
 }
 

@@ -43,6 +43,7 @@
 #include "pg/server/roles.h"
 #include "pg/server/shared.h"
 #include "pg/server/sql.h"
+#include "pg/server/storage/page_file.h"
 #include "pg/server/version.h"
 
 static shmem_request_hook_type next_shmem_request;
@@ -78,6 +79,7 @@ on_shmem_startup(void)
 	if (next_shmem_startup != NULL)
 		next_shmem_startup();
 	bifang_shared_attach_all();
+	bifang_page_file_create();
 }
 
 /* ---- planning ---- */
@@ -297,6 +299,7 @@ start_executor(QueryDesc *query, int eflags)
 static void
 on_executor_start(QueryDesc *query, int eflags)
 {
+	bifang_page_access_renew();
 	WITH_ROW_USE(bifang_row_use_of(query), start_executor(query, eflags));
 }
 

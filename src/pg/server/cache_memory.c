@@ -88,7 +88,6 @@ bifang_cache_host(BifangCacheKind kind)
 		[BIFANG_CACHE_METADATA] = "bifang cache of table metadata",
 		[BIFANG_CACHE_MANIFESTS] = "bifang cache of manifests",
 		[BIFANG_CACHE_FOOTERS] = "bifang cache of Parquet footers",
-		[BIFANG_CACHE_PAGES] = "bifang cache of Parquet pages",
 		[BIFANG_CACHE_DELETES] = "bifang cache of deleted rows",
 		[BIFANG_CACHE_OTHER] = "bifang cache of other values"};
 	BfHost *h = &hosts[kind];

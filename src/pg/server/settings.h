@@ -61,7 +61,7 @@ extern BfSettings bifang_settings;
 #define bifang_lag_action (bifang_settings.writing.lag_action)
 #define bifang_metadata_cache_kb (bifang_settings.caches.metadata_cache_kb)
 #define bifang_footer_cache_kb (bifang_settings.caches.footer_cache_kb)
-#define bifang_page_cache_kb (bifang_settings.caches.page_cache_kb)
+#define bifang_page_cache (bifang_settings.caches.page_cache)
 #define bifang_log_cache (bifang_settings.caches.log_cache)
 #define bifang_rescan_kb (bifang_settings.caches.rescan_kb)
 #define bifang_aggregate_cache_kb (bifang_settings.caches.aggregate_cache_kb)

@@ -12,7 +12,7 @@ static const struct
 	int n; /* of pg_atomic_uint32 */
 } kinds[BIFANG_SHARED_KINDS] = {
 	[BIFANG_SHARED_ONCE] = {"bifang said once", 4096},
-	[BIFANG_SHARED_STASHES] = {"bifang caches", 8},
+	[BIFANG_SHARED_STASHES] = {"bifang caches", 6},
 	[BIFANG_SHARED_THREADS] = {"bifang threads", 1},
 	[BIFANG_SHARED_CHANGED] = {"bifang changed tables", 2 + 2 * 65536},
 	[BIFANG_SHARED_ACTIVITY] = {"bifang activity", 1024 * BIFANG_SHARED_ACTIVITY_BYTES / 4},

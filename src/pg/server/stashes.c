@@ -22,7 +22,6 @@ static const struct
 	size_t usual_bytes;
 } kinds[BIFANG_STASH_KINDS] = {
 	[BIFANG_STASH_PREDICATES] = {"bifang.predicate_cache", &bifang_predicate_cache_kb, 256},
-	[BIFANG_STASH_PAGES] = {"bifang.shared_page_cache", &bifang_shared_page_cache_kb, 4096},
 	[BIFANG_STASH_LEASES] = {"shared logins", &leases_kb, 1024},
 	[BIFANG_STASH_AGGREGATES] = {"bifang.aggregate_cache", &bifang_aggregate_cache_kb, 512},
 };
@@ -33,7 +32,7 @@ typedef struct Listing
 	pg_atomic_uint32 refused_kb; /* a size that is not tried again */
 } Listing;
 
-StaticAssertDecl(DSM_HANDLE_INVALID == 0 && BIFANG_STASH_KINDS == 4,
+StaticAssertDecl(DSM_HANDLE_INVALID == 0 && BIFANG_STASH_KINDS == 3,
 				 "shared.c has two counters for each stash, which begin at 0");
 
 /* Of backends that make one at the same time, the first to be done is right. */

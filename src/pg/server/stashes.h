@@ -15,7 +15,6 @@
 typedef enum BifangStashKind
 {
 	BIFANG_STASH_PREDICATES,
-	BIFANG_STASH_PAGES,
 	BIFANG_STASH_LEASES, /* only for bifang_share_leases */
 	BIFANG_STASH_AGGREGATES,
 	BIFANG_STASH_KINDS

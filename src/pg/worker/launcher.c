@@ -11,6 +11,7 @@
 #include "pg/server/activity.h"
 #include "pg/server/changed.h"
 #include "pg/server/host.h"
+#include "pg/server/storage/page_file.h"
 #include "pg/worker/internal.h"
 
 #include <signal.h>
@@ -125,6 +126,7 @@ do_round(Launcher *l, int64 now)
 		end_nap(l, now);
 	else if (bf_pool_needs_watching(&bifang_roster.pool) && now >= l->watched_at + WATCH_US)
 		watch_databases(l, now);
+	bifang_page_file_trim();
 	if (alarms != l->alarms)
 		bf_roster_notice_sizes(&bifang_roster, bifang_roster_changes, now);
 	wake = bifang_pool_work(now);
@@ -141,6 +143,7 @@ stand_by(void)
 {
 	bifang_slots_drop_on_standby();
 	bifang_standby_prune_caches();
+	bifang_page_file_trim();
 }
 
 void

@@ -94,9 +94,9 @@ typedef struct BfFileRead
 	int32_t first_group;
 	int32_t end_group;
 	BfFlatPiece piece;
-	BfKept *kept;				 /* the rescan cache's entry for the split; may be NULL */
-	int64_t n_rows_estimated;	 /* estimated row count, for the rescan cache */
-	BfStash *shared_pages;		 /* shared-memory cache of pages; may be NULL */
+	BfKept *kept;			  /* the rescan cache's entry for the split; may be NULL */
+	int64_t n_rows_estimated; /* estimated row count, for the rescan cache */
+	BfPageAccess pages;
 	BfParquetCounters *counters; /* counters of row groups and pages; may be NULL */
 	BfFlatCounters flat_counters;
 	BfValueJudge *judge; /* for a text format, as in bf_flat_judge_by(); may be NULL */
@@ -127,8 +127,6 @@ typedef struct BfRowGroupCalls
 	bool (*peek)(const BfFooterCache *footers, BfFileRef ref, BfOpenFile *out);
 	/* Returns a number that grows when readers have added to the statistics of a cached footer. */
 	int64_t (*statistics_version)(const BfOpenFile *f);
-	/* Prepares the file for another thread: its readers stop using the process's own caches. */
-	void (*give_to_thread)(const BfOpenFile *f);
 } BfRowGroupCalls;
 
 struct BfFileFormat

@@ -18,8 +18,6 @@ typedef struct Footer
 struct BfFooterCache
 {
 	BfLru lru;
-	BfPageCache *pages; /* borrowed; NULL: none */
-	bool has_forgotten; /* `pages` may have pages of files whose footers were dropped */
 };
 
 BfStatus
@@ -30,8 +28,6 @@ bf_footer_cache_new(const BfHost *host, size_t bytes_max, BfFooterCache **out, B
 	if (c == NULL)
 		BF_FAIL(err, BF_ERR_NOMEM, "out of memory");
 	bf_lru_init(&c->lru, host, bytes_max, NULL);
-	c->pages = NULL;
-	c->has_forgotten = false;
 	*out = c;
 	return BF_OK;
 }
@@ -55,34 +51,24 @@ bf_footer_cache_bytes(const BfFooterCache *c)
 }
 
 void
-bf_footer_cache_keep_pages(BfFooterCache *c, BfPageCache *pages)
-{
-	c->pages = pages;
-}
-
-void
 bf_footer_cache_forget(BfFooterCache *c, const BfStore *store, const char *path)
 {
 	BfFileKey key;
 	BfLruItem *item = bf_lru_find(&c->lru, bf_file_key_name(store, path, &key), NULL);
 
-	if (item == NULL)
-		return;
-	bf_lru_evict(&c->lru, item);
-	c->has_forgotten = true;
+	if (item != NULL)
+		bf_lru_evict(&c->lru, item);
 }
 
 void
 bf_footer_cache_end_period(BfFooterCache *c)
 {
 	bf_lru_end_period(&c->lru);
-	c->has_forgotten = true;
 }
 
 /* The footer over the caller's source, kept as long as the caller's arena. */
 static BfStatus
-hand_out(const BfFooterCache *c, Footer *f, BfArena *a, BfSource *source, BfParquetFile **out,
-		 BfError *err)
+hand_out(Footer *f, BfArena *a, BfSource *source, BfParquetFile **out, BfError *err)
 {
 	BfView identity;
 
@@ -93,9 +79,7 @@ hand_out(const BfFooterCache *c, Footer *f, BfArena *a, BfSource *source, BfParq
 		return BF_OK;
 	BF_TRY(bf_file_identity(a, f->item.path, &f->info, &identity, err));
 	bf_parquet_set_identity(*out, identity);
-	if (c->pages == NULL)
-		return BF_OK;
-	return bf_page_cache_attach(c->pages, a, f->item.path, &f->info, *out, err);
+	return BF_OK;
 }
 
 static void
@@ -145,7 +129,7 @@ open_new(BfFooterCache *c, BfArena *a, const BfFileKey *key, BfSource *source, B
 	f->info = key->info;
 	if (bf_file_is_settled(l->host, key))
 		insert(l, f);
-	status = hand_out(c, f, a, source, out, err);
+	status = hand_out(f, a, source, out, err);
 	if (!f->item.kept && f->item.holds == 0)
 		bf_lru_item_drop(&f->item);
 	return status;
@@ -166,9 +150,6 @@ bf_footer_open(BfFooterCache *c, BfArena *a, BfFileRef ref, BfIoCounters *io, Bf
 		return bf_parquet_open(a, source, NULL, out, err);
 	}
 	l = &c->lru;
-	if (c->has_forgotten && c->pages != NULL)
-		bf_page_cache_keep_only(c->pages, l);
-	c->has_forgotten = false;
 	BF_TRY(bf_file_key(l->host, ref, &before, err));
 	BF_TRY(bf_source_open_file(a, ref, io, &source, err));
 	BF_TRY(bf_file_key(l->host, ref, &after, err));
@@ -181,7 +162,7 @@ bf_footer_open(BfFooterCache *c, BfArena *a, BfFileRef ref, BfIoCounters *io, Bf
 		bf_lru_touch(l, item);
 		if (io != NULL)
 			io->footers_cached++;
-		return hand_out(c, (Footer *) item, a, source, out, err);
+		return hand_out((Footer *) item, a, source, out, err);
 	}
 	if (item != NULL)
 		bf_lru_evict(l, item);

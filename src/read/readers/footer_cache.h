@@ -13,7 +13,7 @@
 #ifndef BF_READ_READERS_FOOTER_CACHE_H
 #define BF_READ_READERS_FOOTER_CACHE_H
 
-#include "read/readers/page_cache.h"
+#include "parquet/parquet.h"
 
 typedef struct BfFooterCache BfFooterCache;
 
@@ -23,13 +23,10 @@ extern BfStatus bf_footer_cache_new(const BfHost *host, size_t bytes_max, BfFoot
 /* NULL is allowed. Open files stay valid. */
 extern void bf_footer_cache_free(BfFooterCache *c);
 extern size_t bf_footer_cache_bytes(const BfFooterCache *c);
-/* Drops the footer of a file that its table no longer has. Its pages go before the next ones come.
- */
+/* Drops the footer of a file that its table no longer has. */
 extern void bf_footer_cache_forget(BfFooterCache *c, const BfStore *store, const char *path);
 /* The same for the files that were not opened since the last call. */
 extern void bf_footer_cache_end_period(BfFooterCache *c);
-/* Files whose footers are in the cache from now on have their pages there; borrowed, NULL: none. */
-extern void bf_footer_cache_keep_pages(BfFooterCache *c, BfPageCache *pages);
 
 /* Opens a file as bf_exec_parquet_open does, with its footer from the cache or into it; c NULL:
  * without one. io->footers_cached counts what was found. */

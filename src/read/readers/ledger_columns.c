@@ -3,7 +3,6 @@
  */
 #include "read/readers/ledger_columns.h"
 
-#include "base/map.h"
 #include "base/minmax.h"
 #include "log/ledger/row.h"
 #include "vec/column_block.h"
@@ -18,11 +17,13 @@
 #define TIMES_ID (-1)
 
 _Static_assert(BF_LEDGER_BLOCK_ENTRIES <= BF_PACKED_ROWS_MAX, "a block is one packed column");
+_Static_assert(BF_PACKED_SLACK <= BF_PAGE_SLACK, "a cached column is read in place");
 
 typedef enum Presence
 {
 	UNKNOWN,
 	ABSENT,
+	FOUND, /* its header has been read */
 	LOADED
 } Presence;
 
@@ -31,8 +32,11 @@ typedef struct Column
 	int32_t id;
 	BfType type;
 	Presence presence; /* in the current block */
+	BfPagePin *pin;
+	BfPackedHeader header;
 	BfUnpacker unpacker;
 	BfPacker packer;
+	BfBuffer *packed; /* by this reader */
 } Column;
 
 struct BfColumnBlocks
@@ -41,11 +45,8 @@ struct BfColumnBlocks
 	Column *columns; /* those of the batch, and then perhaps the times */
 	int32_t n_columns;
 	BfVector times;
-	int64_t first;		 /* entry of the current block */
-	size_t loaded_bytes; /* of its columns */
+	int64_t first; /* entry of the current block */
 	const BfBlockTest *test;
-	BfStatus status; /* of loads for the test */
-	BfError *err;
 };
 
 BfStatus
@@ -70,42 +71,42 @@ bf_column_blocks_new(BfArena *a, const BfColumnCache *columns, const BfBatch *ba
 
 		c->id = i < batch->n_cols ? ids[i] : TIMES_ID;
 		c->type = i < batch->n_cols ? batch->cols[i].type : b->times.type;
-		BF_TRY(bf_unpacker_init(a, &c->unpacker, PACKED_BYTES_MAX, err));
+		BF_TRY(bf_page_pin_new(a, columns->pages.cache, &c->pin, err));
+		BF_TRY(bf_unpacker_init(a, &c->unpacker, err));
+		BF_TRY(bf_buffer_new(a, PACKED_BYTES_MAX, &c->packed, err));
 		BF_TRY(bf_packer_init(a, &c->packer, bf_type_storage(c->type), err));
 	}
 	*out = b;
 	return BF_OK;
 }
 
-static BfCached
-object_of(const BfColumnCache *ledger, int64_t first, int32_t id, BfType type)
+static BfStashKey
+key_of(const BfColumnCache *ledger, int64_t first, int32_t id, BfType type)
 {
-	const int64_t place[] = {first, id, type.kind, type.precision, type.scale, type.length};
-	BfCached object = ledger->cache;
-
-	for (int i = 0; i < 2; i++)
-		object.key[i] = bf_hash(object.key[i], place, sizeof place);
-	return object;
+	return (BfStashKey){{(const uint8_t *) ledger->identity, sizeof ledger->identity},
+						{first, id, (int64_t) type.kind << 32 | (uint32_t) type.length,
+						 (int64_t) type.precision << 32 | (uint32_t) type.scale}};
 }
 
 /* ---- reading ---- */
 
-static BfStatus
-load(BfColumnBlocks *b, Column *c, BfError *err)
+static bool
+find(const BfColumnBlocks *b, Column *c)
 {
-	const BfCached object = object_of(&b->ledger, b->first, c->id, c->type);
+	const BfStashKey key = key_of(&b->ledger, b->first, c->id, c->type);
 
-	if (c->presence != UNKNOWN)
-		return BF_OK;
-	c->presence = ABSENT;
-	if (b->loaded_bytes > BLOCK_BYTES_MAX)
-		return BF_OK;
-	BF_TRY(bf_cache_get(&object, PACKED_BYTES_MAX, c->unpacker.bytes, err));
-	if (c->unpacker.bytes->len == 0)
-		return BF_OK;
-	c->presence = LOADED;
-	b->loaded_bytes += c->unpacker.bytes->len;
-	return bf_unpacker_begin(&c->unpacker, c->type, err);
+	if (c->presence == UNKNOWN)
+		c->presence = bf_page_find(c->pin, &key, &c->header, sizeof c->header) ? FOUND : ABSENT;
+	return c->presence != ABSENT;
+}
+
+static BfStatus
+load(const BfColumnBlocks *b, Column *c, BfError *err)
+{
+	const uint8_t *bytes = find(b, c) ? bf_page_body(c->pin).ptr : NULL;
+
+	c->presence = bytes != NULL ? LOADED : ABSENT;
+	return bytes != NULL ? bf_unpacker_begin(&c->unpacker, bytes, c->type, err) : BF_OK;
 }
 
 static bool
@@ -114,12 +115,9 @@ stats_of(void *arg, int32_t field, BfColumnStats *stats)
 	BfColumnBlocks *b = arg;
 	const int32_t i = b->test->column_of(b->test->arg, field);
 
-	if (i < 0 || b->status != BF_OK)
+	if (i < 0 || !find(b, &b->columns[i]))
 		return false;
-	b->status = load(b, &b->columns[i], b->err);
-	if (b->status != BF_OK || b->columns[i].presence != LOADED)
-		return false;
-	bf_packed_stats(b->columns[i].unpacker.bytes, b->columns[i].type, stats);
+	bf_packed_stats(&b->columns[i].header, b->columns[i].type, stats);
 	return true;
 }
 
@@ -138,8 +136,7 @@ look_up(BfColumnBlocks *b, bool is_whole, BfBlockState *state, BfError *err)
 {
 	*state = BF_BLOCK_PRUNED;
 	if (b->test->pred != NULL && !bf_pred_may_match(b->test->pred, stats_of, b))
-		return b->status;
-	BF_TRY(b->status);
+		return BF_OK;
 	*state = BF_BLOCK_CACHED;
 	for (Column *c = b->columns; c < b->columns + b->n_columns; c++)
 	{
@@ -157,9 +154,7 @@ bf_column_blocks_enter(BfColumnBlocks *b, const BfRangeSet *wanted, int64_t firs
 					   const BfBlockTest *test, BfBlockState *state, int64_t *n, BfError *err)
 {
 	b->first = first - first % BF_LEDGER_BLOCK_ENTRIES;
-	b->loaded_bytes = 0;
 	b->test = test;
-	b->err = err;
 	for (Column *c = b->columns; c < b->columns + b->n_columns; c++)
 		c->presence = UNKNOWN;
 	*state = BF_BLOCK_MISSING;
@@ -189,22 +184,20 @@ typedef struct Bounds
 	const BfColumnCache *ledger;
 	const BfSchema *schema;
 	int64_t first; /* entry of the block */
-	BfBuffer *header;
+	BfPagePin *pin;
 } Bounds;
 
-/* The buffer has room, so reading cannot fail. */
 static bool
 bounds_of(void *arg, int32_t field, BfColumnStats *stats)
 {
 	const Bounds *b = arg;
 	const BfField *f = &b->schema->fields[field];
-	const BfCached object = object_of(b->ledger, b->first, f->id, f->type);
-	BfError ignored;
+	const BfStashKey key = key_of(b->ledger, b->first, f->id, f->type);
+	BfPackedHeader header;
 
-	if (bf_cache_get(&object, sizeof(BfPackedHeader), b->header, &ignored) != BF_OK ||
-		b->header->len == 0)
+	if (!bf_page_find(b->pin, &key, &header, sizeof header))
 		return false;
-	bf_packed_stats(b->header, f->type, stats);
+	bf_packed_stats(&header, f->type, stats);
 	return true;
 }
 
@@ -213,11 +206,12 @@ bf_column_cache_may_match(BfArena *a, const BfColumnCache *c, BfRange entries,
 						  const BfSchema *schema, const BfPred *pred, bool *out, BfError *err)
 {
 	Bounds b = {c, schema, entries.first - entries.first % BF_LEDGER_BLOCK_ENTRIES, NULL};
+	const BfArenaMark mark = bf_arena_mark(a);
 
-	BF_TRY(bf_buffer_new(a, SIZE_MAX, &b.header, err));
-	BF_TRY(bf_buffer_reserve(b.header, sizeof(BfPackedHeader), err));
+	BF_TRY(bf_page_pin_new(a, c->pages.cache, &b.pin, err));
 	for (*out = false; !*out && b.first <= entries.last; b.first += BF_LEDGER_BLOCK_ENTRIES)
 		*out = bf_pred_may_match(pred, bounds_of, &b);
+	bf_arena_rewind(a, mark);
 	return BF_OK;
 }
 
@@ -226,13 +220,18 @@ bf_column_cache_may_match(BfArena *a, const BfColumnCache *c, BfRange entries,
 static BfStatus
 store(const BfColumnBlocks *b, Column *c, BfError *err)
 {
-	BfBuffer *bytes = c->unpacker.bytes;
-	BfCached object = object_of(&b->ledger, b->first, c->id, c->type);
+	const BfStashKey key = key_of(&b->ledger, b->first, c->id, c->type);
+	BfBuffer *bytes = c->packed;
 
-	BF_TRY(bf_packer_finish(&c->packer, b->ledger.cache.key[0], bytes, err));
-	object.size = (int64_t) bytes->len;
-	bf_cache_put(&object, 0, (BfView){bytes->data, (uint32_t) bytes->len});
-	return bf_unpacker_begin(&c->unpacker, c->type, err);
+	BF_TRY(bf_packer_finish(&c->packer, b->ledger.identity[0], bytes, err));
+	BF_TRY(bf_buffer_reserve(bytes, BF_PACKED_SLACK, err));
+	memset(bytes->data + bytes->len, 0, BF_PACKED_SLACK);
+	bf_page_offer(&b->ledger.pages, &key,
+				  &(BfPageValue){.head = bytes->data,
+								 .head_bytes = sizeof(BfPackedHeader),
+								 .body = {{bytes->data, (uint32_t) bytes->len}},
+								 .is_urgent = true});
+	return bf_unpacker_begin(&c->unpacker, bytes->data, c->type, err);
 }
 
 static size_t
@@ -250,7 +249,7 @@ bf_column_blocks_add(BfColumnBlocks *b, const BfBatch *batch, const int64_t *tim
 					 BfBlockState *state, BfError *err)
 {
 	const BfVector of_times = {.storage = BF_STORE_I64, .data.i64 = (int64_t *) (uintptr_t) times};
-	size_t block_bytes = b->loaded_bytes;
+	size_t block_bytes = 0;
 
 	for (int32_t i = 0; i < b->n_columns; i++)
 	{

@@ -4,8 +4,8 @@
  *   entries   0 .......... 16384 .......... 32768 ......... committed ..... end
  *             | block 0    | block 1        | read from the log alone
  *
- * Each column of each block is one packed column (vec/column_block.h) in a disk cache
- * (store/disk_cache.h), which all sessions share. A reader that decodes a whole block puts its
+ * Each column of each block is one packed column (vec/column_block.h) in the page cache
+ * (io/page_cache.h), which all sessions share. A reader that decodes a whole block puts its
  * columns there. Later readers take only the columns that they need, and skip a block whose bounds
  * rule out a match. A block keeps its columns when its ledger is offloaded.
  *
@@ -17,13 +17,14 @@
 #define BF_READ_READERS_LEDGER_COLUMNS_H
 
 #include "base/rangeset.h"
-#include "store/disk_cache.h"
+#include "io/page_cache.h"
 #include "vec/pred.h"
 
 typedef struct BfColumnCache
 {
-	BfCached cache;	   /* its key stands for the ledger */
-	int64_t committed; /* entries below this never change */
+	BfPageAccess pages;
+	uint64_t identity[2]; /* of the ledger */
+	int64_t committed;	  /* entries below this never change */
 } BfColumnCache;
 
 typedef enum BfBlockState

@@ -21,8 +21,6 @@
 #define HOLD_BATCH_BYTES (BFI_LEDGER_HOLD_BYTES / 4)
 /* Records are decoded while walking them has left them in the CPU's first cache. */
 #define STEP_ROWS 128
-/* Smaller batches would use up the slots of a stash rather than its memory. */
-#define SHARED_BATCH_BYTES_MIN 1024
 
 void
 bfi_ledger_advance(BfiLedgerReader *r, int64_t n)
@@ -101,37 +99,6 @@ count_by_header(BfiLedgerReader *r, const BfBatchHeader *h)
 	return true;
 }
 
-/* A live ledger has no identity: what was rolled back is cut off and written anew. So the key of a
- * batch is all of its bytes, which also finds it once it has been offloaded. */
-static BfStatus
-begin_records(BfiRowBytes *b, const BfBatchHeader *h, const uint8_t *batch, BfiLogBatch *to,
-			  BfError *err)
-{
-	const BfStashKey key = {{batch, (uint32_t) h->total_bytes}, {-1}};
-	bool shared =
-		b->stash != NULL && h->codec != BF_CODEC_NONE && h->total_bytes >= SHARED_BATCH_BYTES_MIN;
-	BfBuffer *records = b->scratch;
-	int64_t n = -1;
-
-	records->len = 0;
-	while (shared && (n = bf_stash_get(b->stash, &key, 0, records->data, records->cap)) >
-						 (int64_t) records->cap)
-		BF_TRY(bf_buffer_reserve(records, (size_t) n, err));
-	if (n > 0)
-	{
-		to->records = (BfRecordIter){.cursor = bf_cursor(records->data, (size_t) n, 0),
-									 .header = *h,
-									 .position = to->position,
-									 .n_left = h->n_records};
-		++*b->found;
-		return BF_OK;
-	}
-	BF_TRY(bf_records_begin(b->codec, h, batch, to->position, records, &to->records, err));
-	if (shared)
-		bf_stash_put(b->stash, &key, &(BfView){records->data, (uint32_t) records->len}, 1);
-	return BF_OK;
-}
-
 /* Makes the next log batch current. There must be one: an entry is still expected. */
 static BfStatus
 load(BfiLedgerReader *r, BfError *err)
@@ -150,7 +117,9 @@ load(BfiLedgerReader *r, BfError *err)
 	r->log_batch.placed = r->log_batch.in_hold = false;
 	if (count_by_header(r, &h))
 		return BF_OK;
-	return begin_records(&r->bytes, &h, batch, &r->log_batch, err);
+	r->bytes.scratch->len = 0;
+	return bf_records_begin(r->bytes.codec, &h, batch, r->log_batch.position, r->bytes.scratch,
+							&r->log_batch.records, err);
 }
 
 /* Decides where the bytes of the current log batch stay. false = the batch being filled must end

@@ -60,8 +60,6 @@ typedef struct BfiRowBytes
 	BfBuffer *scratch;
 	BfBuffer *hold;
 	bool pinned;
-	BfStash *stash; /* borrowed, as is `found`; or NULL */
-	int64_t *found;
 } BfiRowBytes;
 
 typedef struct BfiLedgerReader

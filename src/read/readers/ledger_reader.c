@@ -375,13 +375,3 @@ bf_exec_ledger_cache_columns(BfArena *a, BfReader *base, const BfColumnCache *co
 	return bf_column_blocks_new(a, columns, r->rows.decoded, r->rows.ids, r->projection->want_entry,
 								&r->blocks, err);
 }
-
-void
-bf_exec_ledger_share_batches(BfReader *base, BfStash *stash, int64_t *found)
-{
-	BfiLedgerReader *r = (BfiLedgerReader *) base;
-
-	BF_ASSERT(base->next == ledger_next);
-	r->bytes.stash = stash;
-	r->bytes.found = found;
-}

@@ -42,8 +42,5 @@ bf_exec_ledger_reader_where(BfArena *a, BfLedgerPlace place, BfFileRef ref, cons
  * decodes. Call it before the first batch. */
 extern BfStatus bf_exec_ledger_cache_columns(BfArena *a, BfReader *r, const BfColumnCache *columns,
 											 BfError *err) BF_MUST_CHECK;
-/* A reader made above looks for decompressed batches in the stash (NULL: none), counts those in
- * *found, and puts the others there. */
-extern void bf_exec_ledger_share_batches(BfReader *r, BfStash *stash, int64_t *found);
 
 #endif

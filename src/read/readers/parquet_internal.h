@@ -57,6 +57,7 @@ typedef struct BfiInput
 	const BfMemberColumn *member; /* of the predicate; NULL: the input is a column */
 	BfiDocuments *documents;	  /* that the input is, or is a member of; may be NULL */
 	int32_t part;				  /* of a member, among those of its documents */
+	bool is_unread;				  /* its vector of the current batch has been deferred */
 } BfiInput;
 
 /* What the file is asked before its rows are. */
@@ -129,8 +130,10 @@ typedef struct BfiParquetReader
 	BfiInput *inputs;
 	BfiDocumentList documents;
 	int32_t n_outputs;
-	BfBatch batch;	/* of n_columns vectors, the outputs first */
-	uint64_t *rows; /* BF_VALIDITY_WORDS: which of the batch count */
+	bool defers;			/* late columns are read when they are fetched */
+	const BfBatch *scanned; /* what the current batch is made of */
+	BfBatch batch;			/* of n_columns vectors, the outputs first */
+	uint64_t *rows;			/* BF_VALIDITY_WORDS: which of the batch count */
 } BfiParquetReader;
 
 static inline BfiColumns

@@ -330,6 +330,51 @@ next_narrowed(BfiParquetReader *r, const BfBatch **in, int32_t *n, BfError *err)
 	return BF_OK;
 }
 
+/* Nested columns and documents decide the size of a batch, so they cannot wait. A remote file
+ * announces its offset indexes only for a filter. */
+static void
+reader_defer(BfReader *base)
+{
+	BfiParquetReader *r = (BfiParquetReader *) base;
+
+	r->defers = (r->pred.prune & BF_PRUNE_LATE) != 0 && r->documents.n == 0 &&
+				(r->ahead.sizes == NULL || r->ahead.skips);
+	for (const BfiInput *in = r->inputs; in < r->inputs + r->n_columns; in++)
+		r->defers &= in->scan_column < 0 ||
+					 bf_parquet_schema(r->file)->fields[in->is.column].n_children == 0;
+	if (r->defers && !bf_filter_any(r->filter))
+		bf_parquet_scan_set_early(r->scan, 0, (r->pred.prune & BF_PRUNE_PAGE) != 0);
+}
+
+static BfStatus
+defer_columns(BfiParquetReader *r, BfError *err)
+{
+	for (int32_t i = 0; i < r->n_columns; i++)
+	{
+		BfiInput *in = &r->inputs[i];
+
+		in->is_unread = in->scan_column >= 0 && !bf_filter_decides(r->filter, i);
+		if (in->is_unread)
+			r->batch.cols[i] = (BfVector){.storage = BF_STORE_NONE};
+		else if (!bf_filter_decides(r->filter, i))
+			BF_TRY(fill_column(r, i, r->scanned, err));
+	}
+	return BF_OK;
+}
+
+static BfStatus
+reader_fetch(BfReader *base, int32_t column, const uint64_t *rows, BfError *err)
+{
+	BfiParquetReader *r = (BfiParquetReader *) base;
+	BfiInput *in = &r->inputs[column];
+
+	if (!in->is_unread || r->scanned == r->extremes)
+		return BF_OK;
+	in->is_unread = false;
+	BF_TRY(bf_parquet_scan_column(r->scan, in->scan_column, rows, err));
+	return fill_column(r, column, r->scanned, err);
+}
+
 static BfStatus
 reader_next(BfReader *base, const BfBatch **out, BfError *err)
 {
@@ -339,6 +384,7 @@ reader_next(BfReader *base, const BfBatch **out, BfError *err)
 
 	*out = NULL;
 	BF_TRY(next_narrowed(r, &in, &n, err));
+	r->scanned = in;
 	if (in == NULL || in == r->extremes)
 	{
 		*out = in;
@@ -348,11 +394,12 @@ reader_next(BfReader *base, const BfBatch **out, BfError *err)
 		r->batch.selected = r->rows;
 	r->batch.n_selected = n;
 	BF_ASSERT(n > 0 && n <= in->n_rows && r->batch.first_row >= 0);
+	*out = &r->batch;
+	if (r->defers)
+		return defer_columns(r, err);
 	BF_TRY(bf_parquet_scan_rest(r->scan, r->batch.selected, err));
 	BF_TRY(fill_columns(r, false, in, err));
-	BF_TRY(bfi_parquet_members_read(r, in, err));
-	*out = &r->batch;
-	return BF_OK;
+	return bfi_parquet_members_read(r, in, err);
 }
 
 static const char *
@@ -391,8 +438,7 @@ bf_exec_parquet_reader_filtered(BfArena *a, BfParquetFile *file, const BfProject
 	BfiParquetReader *r;
 
 	BF_NEW(a, r, 1, err);
-	r->base.next = reader_next;
-	r->base.name = reader_name;
+	r->base = (BfReader){reader_next, reader_name, reader_defer, reader_fetch};
 	r->file = file;
 	r->name = bf_parquet_name(file);
 	r->counters = counters != NULL ? counters : &r->no_counters;

@@ -49,6 +49,7 @@
 #include "pg/server/stashes.h"
 #include "pg/server/storage/cache_file.h"
 #include "pg/server/storage/local_cache.h"
+#include "pg/server/storage/page_file.h"
 #include "pg/server/version.h"
 
 PG_FUNCTION_INFO_V1(bifang_erase);
@@ -239,7 +240,13 @@ empty_caches(BifangErasure *e)
 {
 	bifang_cache_file_empty(bifang_cache_file(bifang_store_cache_directory), ERROR);
 	bifang_local_cache_empty();
-	return bifang_stashes_wipe();
+	return bifang_stashes_wipe() && bifang_page_file_forget();
+}
+
+static bool
+discard_pages(BifangErasure *e)
+{
+	return bifang_page_file_discard();
 }
 
 static bool
@@ -277,6 +284,8 @@ erase_in_database(BifangErasure *e)
 	static const char keys[] = "a moment without a writer of a primary key";
 	static const char keys_hint[] = "Pause the writers of lake tables with a primary key.";
 	static const Wait caches = {empty_caches, "the shared caches", "Let queries finish.", 100};
+	static const Wait pages = {discard_pages, "queries that read the page cache",
+							   "Let queries finish, and close open cursors.", 100};
 	static const Wait heap = {scrub_heap, "dead rows that VACUUM cannot remove yet",
 							  "Close open cursors, and advance logical replication slots.", 1000};
 
@@ -287,6 +296,7 @@ erase_in_database(BifangErasure *e)
 	}
 	outlast_transactions(e);
 	wait_until(e, &caches);
+	wait_until(e, &pages);
 	(void) run(e, list_heaps);
 	bifang_foreach_oid (relid, e->todo)
 	{

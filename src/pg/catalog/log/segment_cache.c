@@ -17,6 +17,7 @@
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/shared.h"
+#include "pg/server/storage/page_file.h"
 
 typedef struct CachedTail
 {
@@ -231,8 +232,13 @@ bifang_cached_tail(const BfScanLedger *l, Snapshot snap)
 BfColumnCache
 bifang_ledger_columns(const BfScanLedger *l)
 {
+	BfColumnCache columns = {.committed = l->committed};
+	BifangCacheKey identity;
+
 	if (l->committed < BF_LEDGER_BLOCK_ENTRIES || !bifang_local_cache_is_on())
-		return (BfColumnCache){0};
-	return (BfColumnCache){bifang_column_cache(bifang_ledger_identity(l->id, l->created_at)),
-						   l->committed};
+		return columns;
+	identity = bifang_ledger_identity(l->id, l->created_at);
+	memcpy(columns.identity, identity.words, sizeof columns.identity);
+	columns.pages = bifang_page_access();
+	return columns;
 }

@@ -28,6 +28,7 @@
 #include "pg/server/progress.h"
 #include "pg/server/settings.h"
 #include "pg/server/storage/cache_file.h"
+#include "pg/server/storage/page_file.h"
 #include "pg/table/table.h"
 #include "pg/table/owner/lease.h"
 #include "pg/table/owner/witness.h"
@@ -254,10 +255,12 @@ bifang_remove_garbage(PG_FUNCTION_ARGS)
 	bifang_sweep_records_forget();
 	bifang_catalog_forget_jobs();
 	bifang_tables_embed(false);
-	/* Whoever waits for no reader may be erasing rows. The cache cannot tell which file had them.
-	 */
+	/* Whoever waits for no reader may be erasing rows. No cache can tell which file had them. */
 	if (run.removed_objects && bifang_garbage_grace_s == 0 && MyBackendType != B_BG_WORKER)
 		bifang_cache_file_empty(bifang_cache_file(bifang_store_cache_directory), WARNING);
+	if (run.removed > 0 && bifang_garbage_grace_s == 0 && MyBackendType != B_BG_WORKER &&
+		bifang_page_file_forget())
+		(void) bifang_page_file_discard();
 	if (job != NULL)
 		job->failure = run.failure;
 	CommandCounterIncrement();

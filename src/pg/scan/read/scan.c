@@ -12,6 +12,7 @@
 #include "pg/scan/read/unit.h"
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
+#include "pg/server/storage/page_file.h"
 #include "scan/cost.h"
 
 /* ---- making one ---- */
@@ -302,6 +303,9 @@ bifang_scan_restart(BifangScan *s)
 	if (s->turn.shared == NULL)
 		bifang_scan_tell_left_out(s);
 	s->again |= s->count.units_read > 0;
+	if (s->again || s->use.by_place)
+		bifang_page_access_renew();
+	s->pages = (BfPageAccess){0};
 	if (s->again)
 		s->order = NULL;
 	s->planned &= !s->resumed.is_on;

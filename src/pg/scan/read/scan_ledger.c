@@ -8,7 +8,6 @@
 #include "read/readers/ledger_reader.h"
 #include "pg/server/error.h"
 #include "pg/server/settings.h"
-#include "pg/server/stashes.h"
 
 bool
 bifang_scan_by_key(const BifangScan *s)
@@ -66,9 +65,7 @@ bifang_scan_read_ledger(BifangScan *s, BfArena *a, const BfScanUnit *u, BfFilter
 				bifang_unit_file(s->work, u), access->tail, &u->ranges, bf_filter_projection(f),
 				!access->exact && where_of(s, a, u, f, &where) ? &where : NULL,
 				bifang_ledger_schemas(), &s->open.count->log, &ledger);
-	bf_exec_ledger_share_batches(ledger, bifang_stash(BIFANG_STASH_PAGES),
-								 &s->open.count->batches_shared);
-	if (access->columns.cache.file != NULL)
+	if (access->columns.pages.cache != NULL)
 		BIFANG_CALL(bf_exec_ledger_cache_columns, a, ledger, &access->columns);
 	bifang_scan_read_through(s, a, f, ledger);
 }

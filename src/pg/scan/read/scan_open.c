@@ -9,6 +9,7 @@
 #include "pg/server/host.h"
 #include "pg/server/settings.h"
 #include "pg/server/stashes.h"
+#include "pg/server/storage/page_file.h"
 #include "pg/server/threads.h"
 #include "scan/data_file.h"
 #include "manifest/pred.h"
@@ -211,6 +212,15 @@ bifang_scan_file_cut(const BifangScan *s, const BfScanUnit *u, const BfOpenFile 
 	return cut;
 }
 
+/* A sample is no sign that its pages will be read again. */
+static BfPageAccess
+page_access(BifangScan *s)
+{
+	if (s->pages.cache == NULL && bifang_page_cache && !s->is_sample)
+		s->pages = bifang_page_access();
+	return s->pages;
+}
+
 void
 bifang_scan_read_file(BifangScan *s, BfArena *a, const BfScanUnit *u, const BfOpenFile *file,
 					  BfFileRead read)
@@ -230,7 +240,7 @@ bifang_scan_read_file(BifangScan *s, BfArena *a, const BfScanUnit *u, const BfOp
 		bf_scan_choose_row_groups(u, bifang_scan_file_cut(s, u, file), &read, &once);
 		if (s->use.explains)
 			note_member_places(s, a, file, read.projection);
-		read.shared_pages = bifang_stash(BIFANG_STASH_PAGES);
+		read.pages = page_access(s);
 		s->open.file = memcpy(MemoryContextAlloc(s->open.cxt, sizeof *file), file, sizeof *file);
 	}
 	BIFANG_CALL(bf_file_read, a, file, &read, &s->open.reader);

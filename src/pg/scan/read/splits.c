@@ -134,9 +134,6 @@ bifang_splits_open(BifangSplits *p, int64 thread_rows)
 void
 bifang_splits_make_task(BifangSplit *split, BfTask *task)
 {
-	/* Not earlier: as long as the backend reads alone, it may use the pages of the last scan. */
-	if (split->open.for_thread && split->open.file != NULL)
-		split->open.file->format->row_groups->give_to_thread(split->open.file);
 	split->core.identity = bf_hash(0, split->open.unit->path, strlen(split->open.unit->path));
 	task->data = split;
 	task->owner_only = !split->open.for_thread;

@@ -123,6 +123,7 @@ struct BifangScan
 	bool is_sample;		  /* it is read for ANALYZE */
 	bool again;			  /* it runs more than once, or is expected to */
 	bool planned;		  /* the worklist is planned for the predicate's values as they are */
+	BfPageAccess pages;	  /* of the current run */
 	BifangScanColumns cols;
 	BifangScanPred pred;
 	BifangScanTurn turn;

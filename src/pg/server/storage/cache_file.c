@@ -146,26 +146,14 @@ use_path(CacheFile *f, const char *path)
 	return &f->base;
 }
 
-#define CLOSED_FILE                                                                              \
-	{                                                                                            \
-		{read_bytes, write_bytes, clear, take_lock, release_lock}, PTHREAD_MUTEX_INITIALIZER, -1 \
-	}
-
 const BfCacheFile *
 bifang_cache_file(const char *directory)
 {
-	static CacheFile file = CLOSED_FILE;
+	static CacheFile file = {
+		{read_bytes, write_bytes, clear, take_lock, release_lock}, PTHREAD_MUTEX_INITIALIZER, -1};
 	char path[MAXPGPATH];
 
 	(void) snprintf(path, sizeof path, "%s/" FILE_NAME, directory[0] != '\0' ? directory : DataDir);
-	return use_path(&file, path);
-}
-
-const BfCacheFile *
-bifang_column_cache_file(const char *path)
-{
-	static CacheFile file = CLOSED_FILE;
-
 	return use_path(&file, path);
 }
 

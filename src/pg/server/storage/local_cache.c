@@ -22,9 +22,6 @@
 #define PARENT "base/" PG_TEMP_FILES_DIR
 #define ROOT PARENT "/" PG_TEMP_FILE_PREFIX ".bifang_cache"
 #define SWEEP_INTERVAL_S 2
-#define COLUMN_FILE "columns"
-/* Of the column cache. The newest blocks replace the oldest. */
-#define COLUMN_BYTES_MAX (INT64_C(1) << 30)
 
 bool
 bifang_local_cache_is_on(void)
@@ -84,15 +81,6 @@ bifang_local_cache_root(void)
 	return root;
 }
 
-static const BfCacheFile *
-column_file(void)
-{
-	char path[MAXPGPATH];
-
-	snprintf(path, sizeof path, "%s/" COLUMN_FILE, bifang_local_cache_root());
-	return bifang_column_cache_file(path);
-}
-
 List *
 bifang_local_cache_list(void)
 {
@@ -103,7 +91,7 @@ bifang_local_cache_list(void)
 	if (dir == NULL)
 		return NIL;
 	while ((entry = ReadDirExtended(dir, ROOT, LOG)) != NULL)
-		if (entry->d_name[0] != '.' && strcmp(entry->d_name, COLUMN_FILE) != 0)
+		if (entry->d_name[0] != '.')
 			names = lappend(names, pstrdup(entry->d_name));
 	FreeDir(dir);
 	return names;
@@ -130,7 +118,6 @@ bifang_local_cache_remove(const char *name)
 static void
 remove_all(int elevel)
 {
-	bifang_cache_file_empty(column_file(), elevel);
 	bifang_foreach (const char, name, bifang_local_cache_list())
 		if (!bifang_local_cache_remove(name) && errno != ENOTEMPTY)
 			ereport(elevel, (errcode_for_file_access(),
@@ -163,12 +150,4 @@ bifang_local_cache_prepare(void)
 	if (!has_room)
 		remove_all(DEBUG1);
 	return has_room;
-}
-
-BfCached
-bifang_column_cache(BifangCacheKey key)
-{
-	if (!bifang_local_cache_prepare())
-		return (BfCached){0};
-	return (BfCached){column_file(), COLUMN_BYTES_MAX, {key.words[0], key.words[1]}};
 }

@@ -1,8 +1,7 @@
 /*
- * pg/server/storage/local_cache.h: the directory in which all sessions cache the log.
+ * pg/server/storage/local_cache.h: the directory of the log's segment caches.
  *
  *   base/pgsql_tmp/pgsql_tmp.bifang_cache/
- *     columns                          the column cache (read/readers/ledger_columns.h)
  *     <database>-<ledger>-<identity>/  the segment cache of a ledger (catalog/log/segment_cache.h)
  *
  * The server removes the directory when it starts, and backups leave it out. Nothing in it is
@@ -15,8 +14,6 @@
 #include "postgres.h"
 
 #include "nodes/pg_list.h"
-
-#include "store/disk_cache.h"
 
 /* Stands for some content in this database, until the server stops. */
 typedef struct BifangCacheKey
@@ -39,8 +36,5 @@ extern List *bifang_local_cache_list(void);
 extern bool bifang_local_cache_remove(const char *name);
 /* Removes all that the cache has, of any database. Raises if that fails. */
 extern void bifang_local_cache_empty(void);
-
-/* Returns the column cache, with this key. It has no file while the disk is short of room. */
-extern BfCached bifang_column_cache(BifangCacheKey key);
 
 #endif

@@ -185,8 +185,7 @@ static BfStatus
 read_file(BfArena *a, const BfOpenFile *f, const BfFileRead *r, BfReader **out, BfError *err)
 {
 	bf_parquet_verify_checksums(f->own, r->verify_checksums);
-	if (r->shared_pages != NULL)
-		bf_parquet_share_pages(f->own, r->shared_pages);
+	bf_parquet_cache_pages(f->own, r->pages);
 	if (bf_row_index_is_read(r->projection))
 		return bf_row_index_reader(a, f->own, r, out, err);
 	if (r->kept != NULL)
@@ -265,12 +264,6 @@ statistics_version(const BfOpenFile *f)
 	return bf_parquet_n_dictionaries_known(f->own);
 }
 
-static void
-give_to_thread(const BfOpenFile *f)
-{
-	bf_parquet_keep_pages(f->own, NULL);
-}
-
 static const BfRowGroupCalls row_groups = {
 	.rows = group_rows,
 	.statistics = statistics,
@@ -280,7 +273,6 @@ static const BfRowGroupCalls row_groups = {
 	.member_places = member_places,
 	.peek = peek,
 	.statistics_version = statistics_version,
-	.give_to_thread = give_to_thread,
 };
 
 const BfFileFormat bf_format_parquet = {

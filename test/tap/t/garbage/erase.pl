@@ -10,7 +10,7 @@ use Peer qw(open_session said);
 
 my ($first, $second) = map { PostgreSQL::Test::Utils::tempdir() } 1, 2;
 my $node = new_lake('erase', options => "warehouse '$first'", fsync => 'off', client_min_messages => 'warning', log_statement => 'none',
-	init => [ allows_streaming => 1 ], dynamic_shared_memory_type => 'mmap', 'bifang.shared_page_cache' => '4MB');
+	init => [ allows_streaming => 1 ], dynamic_shared_memory_type => 'mmap');
 my $waits = q{SELECT count(*) = 1 FROM pg_stat_activity WHERE query LIKE 'CALL bifang.erase%' AND wait_event_type IN ('Lock', 'Extension')};
 
 sub sql { my ($sql) = @_; return $node->safe_psql('postgres', $sql); }
@@ -26,7 +26,7 @@ sub copies
 
 	sql('CHECKPOINT');
 	find({ no_chdir => 1, wanted => sub { $n += -f && index(slurp_file($_), $secret) >= 0 } },
-		grep { -d } @dirs ? @dirs : ((map { $node->data_dir . "/$_" } qw(base/5 bifang pg_dynshmem)), $first, $second));
+		grep { -e } @dirs ? @dirs : ((map { $node->data_dir . "/$_" } qw(base/5 bifang pg_dynshmem pgsql_tmp.bifang_page_cache)), $first, $second));
 	return $n;
 }
 
@@ -107,8 +107,9 @@ sql(q{CREATE TABLE loaded (s bytea PRIMARY KEY, id int) USING bifang; INSERT INT
 is(copies(1234) . sql(q{SELECT id FROM loaded WHERE s = sha256('1235'); DROP TABLE loaded}), '01235', 'a row of a direct load goes before its first flush');
 
 sql(q{CREATE TABLE cached (id int, s bytea) USING bifang; INSERT INTO cached SELECT 90 + i % 3, sha256((90 + i % 3)::text::bytea) || repeat('x', 200)::bytea FROM generate_series(1, 90000) i;
-	SELECT bifang.flush('cached'); SELECT pg_sleep(2.1);} . 'SELECT s, sum(id) FROM cached GROUP BY 1;' x 3);
+	SELECT bifang.flush('cached'); SELECT pg_sleep(3.1); SET bifang.aggregate_cache = 0;} . 'SELECT max(length(s)) FROM cached;' x 2 . 'RESET bifang.aggregate_cache;' . 'SELECT s, sum(id) FROM cached GROUP BY 1;' x 3);
 ok(copies(90, $node->data_dir . '/pg_dynshmem'), 'shared memory has a value');
+ok(copies(90, $node->data_dir . '/pgsql_tmp.bifang_page_cache'), 'and so has the page cache');
 is(sql(q{DELETE FROM cached WHERE id = 90; CALL bifang.erase('cached'); SELECT count(*) FROM cached GROUP BY s}) . copies(90), "30000\n300000", 'until it is erased');
 
 make(moved => 70);

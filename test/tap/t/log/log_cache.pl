@@ -164,6 +164,6 @@ is(aggregates($groups)->{'files stored'}, 1, 'a repeated query reads the file of
 sql('CALL put(162001, 180000)');
 agrees('the twins agree on all tiers');
 sql(q{CALL bifang.erase('e')});
-is_deeply([ segment_caches(), -s root() . '/columns' || 0 ], [ 0, 0 ], 'an erasure empties the cache');
+is_deeply([ segment_caches(), (stat $node->data_dir . '/pgsql_tmp.bifang_page_cache')[12] > 8 || 0 ], [ 0, 0 ], 'an erasure empties the cache');
 
 done_testing();

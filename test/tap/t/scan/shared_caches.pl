@@ -7,8 +7,7 @@ use PostgreSQL::Test::Utils;
 use Test::More;
 
 $SIG{XFSZ} = 'IGNORE';    # for the server, whose shared memory gets a limit below
-# Only compressed batches are shared, and lz4 would leave these rows as they are.
-my $node = new_lake('caches', 'bifang.shared_page_cache' => '16MB', 'bifang.log_compression' => 'zstd', fsync => 'off');
+my $node = new_lake('caches', fsync => 'off');
 
 sub sql { return $node->safe_psql('postgres', $_[0]) }
 
@@ -40,8 +39,7 @@ my $rare = 'SELECT s FROM t WHERE w = 12345 AND i > 0';
 
 sql("BEGIN; INSERT INTO t SELECT -1, i, n, s FROM twin LIMIT 999; SELECT sum(w) FROM t; ROLLBACK");
 sql("INSERT INTO $_ SELECT -2, i, n, s FROM twin LIMIT 999") for qw(t twin);
-cmp_ok(found('batches', $rare), '>', 0, 'live batches of earlier sessions are found');
-agree('but not those that were rolled back', 'w = -1', 'w = -2');
+agree('rows that were rolled back', 'w = -1', 'w = -2');
 
 for my $step ("bifang.roll('t'), bifang.commit('t'), bifang.offload('t')", "bifang.optimize('t')")
 {
@@ -80,7 +78,7 @@ sql("BEGIN; ALTER FOREIGN TABLE f OPTIONS (verify_checksums 'false'); $query; RO
 like(($node->psql('postgres', $query))[2], qr/checksum/, "damage is seen, time $_") for 1, 2;
 overwrite($bytes);
 
-$node->append_conf('postgresql.conf', "bifang.shared_page_cache = 1MB\nbifang.predicate_cache = 1kB");
+$node->append_conf('postgresql.conf', "bifang.shared_page_cache = 300kB\nbifang.predicate_cache = 1kB");
 crash($node);
 is(found('rows skipped', $rare), 0, 'a crash empties them');
 sql(join '', map { "SELECT FROM t WHERE w = $_;" } 20100 .. 20350);
@@ -93,8 +91,8 @@ SKIP:
 	$node->restart;
 	my ($postmaster) = slurp_file($node->data_dir . '/postmaster.pid') =~ /(\d+)/;
 	system_or_bail('prlimit', "--pid=$postmaster", '--fsize=' . (64 << 20));
-	is_deeply([ $node->psql('postgres', "SET bifang.shared_page_cache = '1GB'; $query") ], [ 0, 1, '' ], 'no memory, no error');
-	like(slurp_file($node->logfile), qr/continuing without bifang.shared_page_cache/, 'the log tells');
+	is_deeply([ $node->psql('postgres', "SET bifang.predicate_cache = '1GB'; $query") ], [ 0, 1, '' ], 'no memory, no error');
+	like(slurp_file($node->logfile), qr/continuing without bifang.predicate_cache/, 'the log tells');
 }
 
 done_testing();

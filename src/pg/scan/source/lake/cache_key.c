@@ -58,7 +58,7 @@ find_windows(const BifangScan *s, BfArena *a, const BfScanLedger *l, BfScanUnit 
 	const BfSchema *schema = s->work->schema;
 	const BfColumnCache columns = bifang_ledger_columns(l);
 
-	for (int bit = 0; columns.cache.file != NULL && bit < BF_ICE_MISSES_MAX; bit++)
+	for (int bit = 0; columns.pages.cache != NULL && bit < BF_ICE_MISSES_MAX; bit++)
 	{
 		const BfPred *misses;
 
