@@ -25,7 +25,10 @@ typedef enum Kind
 	KINDS
 } Kind;
 
-/* The test is `start <= at_most AND reach >= at_least`, of which one half may be missing. */
+/* The test is `start <= at_most AND at_least <= reach`, of which one half may be missing or strict.
+ * Its four operands are followed by the lanes that say where they are unknown. */
+#define OPERANDS 4
+
 typedef struct Join
 {
 	BfFallback fallback;
@@ -33,19 +36,32 @@ typedef struct Join
 	const TestTable *sides[2]; /* probe, build */
 	int32_t keys[2][KEYS_MAX];
 	BfJoinLane outputs[OUTPUTS_MAX];
-	BfJoinLane tested[4]; /* start, at_most, at_least, reach */
+	BfJoinLane tested[2 * OPERANDS]; /* start, at_most, at_least, reach */
+	BfJoinOperand operands[OPERANDS];
 	bool halves[2];
+	bool strict[2];
+	BfSortKey order;
 	BfLaneKind tested_kind;
 	BfJoinRange range;
 } Join;
 
 static bool
+is_absent(const Join *j, const BfCell *tested, int i)
+{
+	const int32_t unknown = j->operands[i].unknown;
+
+	return tested[i].is_null && (unknown == BF_JOIN_NO_LANE ||
+								 (unknown != BF_JOIN_EVERY_NULL && tested[OPERANDS + i].is_null));
+}
+
+static bool
 passes(const Join *j, const BfCell *tested)
 {
-	for (int i = 0; i < 2; i++)
-		if (j->halves[i] &&
-			(tested[2 * i].is_null || tested[2 * i + 1].is_null ||
-			 test_compare(&(BfSortKey){0}, j->tested_kind, tested[2 * i], tested[2 * i + 1]) > 0))
+	for (int i = 0; i < OPERANDS; i += 2)
+		if (j->halves[i / 2] && (is_absent(j, tested, i) || is_absent(j, tested, i + 1) ||
+								 (!tested[i].is_null && !tested[i + 1].is_null &&
+								  test_compare(&j->order, j->tested_kind, tested[i],
+											   tested[i + 1]) > -j->strict[i / 2])))
 			return false;
 	return true;
 }
@@ -54,11 +70,11 @@ static BfStatus
 test_pair(BfFallback *f, const BfLane *inputs, int32_t row, bool *passed, BfCell *results,
 		  BfError *err)
 {
-	BfCell tested[4] = {{0}};
+	BfCell tested[2 * OPERANDS] = {{0}};
 
 	(void) results;
 	(void) err;
-	for (int i = 0; i < 4; i++)
+	for (int i = 0; i < 2 * OPERANDS; i++)
 		tested[i] = bf_lane_cell(&inputs[i], row);
 	*passed = passes((const Join *) f, tested);
 	return BF_OK;
@@ -72,38 +88,77 @@ emit(BfProgram *p, BfOp op, int32_t n_args, int32_t x, int32_t y)
 	return x;
 }
 
-static void
-add_test(Join *j)
+static const BfProgram *
+program_of(Join *j)
 {
-	int32_t inputs[4];
+	int32_t inputs[OPERANDS];
 	int32_t halves[2];
 	BfProgram *p;
 
-	j->tested_kind = test_one_in(3) ? BF_LANE_FLOAT : BF_LANE_INT;
-	if (test_lane_of(j->sides[0], j->tested_kind) < 0)
-		return;
 	test_must(bf_program_new(test_case_arena(), 0, &p, &test_err));
-	for (int i = 0; i < 4; i++)
+	for (int i = 0; i < OPERANDS; i++)
+		test_must(bf_program_add(p, &(BfExpr){BF_OP_INPUT, j->tested_kind, .value.v.i = i},
+								 &inputs[i], &test_err));
+	for (int i = 0; i < 2; i++)
+		halves[i] = j->strict[i]
+						? emit(p, BF_OP_LESS, 2, inputs[2 * i], inputs[2 * i + 1])
+						: emit(p, BF_OP_NOT, 1,
+							   emit(p, BF_OP_LESS, 2, inputs[2 * i + 1], inputs[2 * i]), 0);
+	j->how.test.condition = emit(p, BF_OP_AND, 2, halves[!j->halves[0]], halves[j->halves[1]]);
+	return p;
+}
+
+/* Makes the test and the range of the operands. */
+static void
+set_test(Join *j)
+{
+	const BfJoinOperand *x = j->operands;
+	const BfJoinBound none = {.build.lane = BF_JOIN_NO_LANE};
+	bool is_plain = j->tested_kind != BF_LANE_BYTES;
+
+	for (int i = 0; i < OPERANDS; i++)
 	{
 		const bool of_build = i == 0 || i == 3;
 
-		j->tested[i] = (BfJoinLane){of_build, test_lane_of(j->sides[of_build], j->tested_kind)};
-		test_must(bf_program_add(p, &(BfExpr){BF_OP_INPUT, j->tested_kind, .value.v.i = i},
-								 &inputs[i], &test_err));
+		j->tested[i] = (BfJoinLane){of_build, x[i].lane};
+		j->tested[OPERANDS + i] = (BfJoinLane){of_build, x[i].unknown < 0 ? 0 : x[i].unknown};
+		is_plain &= x[i].unknown == BF_JOIN_NO_LANE;
+	}
+	j->how.n_tested = 2 * OPERANDS;
+	j->how.tested = j->tested;
+	j->how.test = (BfEvaluation){.has_condition = true, .fallback = &j->fallback};
+	if (is_plain && !test_one_in(8))
+		j->how.test.program = program_of(j);
+	j->range.upper =
+		j->halves[0] ? (BfJoinBound){x[0], x[1], j->strict[0], j->order.collation} : none;
+	j->range.lower =
+		j->halves[1] ? (BfJoinBound){x[3], x[2], j->strict[1], j->order.collation} : none;
+	j->how.range = &j->range;
+}
+
+static void
+add_test(Join *j)
+{
+	const bool has_unknowns = test_one_in(3);
+
+	j->tested_kind = test_one_in(2) ? BF_LANE_INT : test_one_in(2) ? BF_LANE_FLOAT : BF_LANE_BYTES;
+	if (test_lane_of(j->sides[0], j->tested_kind) < 0)
+		return;
+	j->order.collation = j->tested_kind == BF_LANE_BYTES && test_one_in(2) ? &test_collation : NULL;
+	for (int i = 0; i < OPERANDS; i++)
+	{
+		const TestTable *side = j->sides[i == 0 || i == 3];
+
+		j->operands[i] = (BfJoinOperand){test_lane_of(side, j->tested_kind),
+										 !has_unknowns || test_one_in(2) ? BF_JOIN_NO_LANE
+										 : test_one_in(2)				 ? BF_JOIN_EVERY_NULL
+														  : test_below(side->n_lanes)};
+		j->strict[i / 2] = test_one_in(2);
 	}
 	j->halves[0] = !test_one_in(3);
 	j->halves[1] = !j->halves[0] || test_one_in(2);
-	for (int i = 0; i < 2; i++)
-		halves[i] =
-			emit(p, BF_OP_NOT, 1, emit(p, BF_OP_LESS, 2, inputs[2 * i + 1], inputs[2 * i]), 0);
-	j->how.n_tested = 4;
-	j->how.tested = j->tested;
-	j->how.test = (BfEvaluation){test_one_in(8) ? NULL : p, true,
-								 emit(p, BF_OP_AND, 2, halves[!j->halves[0]], halves[j->halves[1]]),
-								 .fallback = &j->fallback};
-	j->range = (BfJoinRange){j->tested[0].lane, j->halves[0] ? j->tested[1].lane : BF_JOIN_NO_LANE,
-							 j->tested[3].lane, j->halves[1] ? j->tested[2].lane : BF_JOIN_NO_LANE};
-	j->how.range = test_one_in(2) ? &j->range : NULL;
+	set_test(j);
+	j->how.range = test_one_in(4) ? NULL : j->how.range;
 }
 
 /* The build side has the probe side's lanes in reverse. */
@@ -189,7 +244,7 @@ is_wanted(BfJoinRows which, bool matched)
 static bool
 pair_passes(const Join *j, const BfCell *probe, const BfCell *build)
 {
-	BfCell tested[4] = {{0}};
+	BfCell tested[2 * OPERANDS] = {{0}};
 
 	for (int i = 0; i < j->how.n_tested; i++)
 		tested[i] = (j->tested[i].of_build ? build : probe)[j->tested[i].lane];
@@ -376,7 +431,6 @@ TEST(engine_join_reverses_its_sides)
 		j->keys[1][0] = 2;
 		if (test_one_in(2))
 			add_test(j);
-		j->how.range = NULL;
 		node = join_node(j, test_source(&sides[0]), test_source(&sides[1]), INT64_MAX);
 		((TestSource *) node->inputs[1]->how)->task_rows = 9000;
 		REQUIRE_OK(test_build(t, node));
@@ -386,6 +440,63 @@ TEST(engine_join_reverses_its_sides)
 			EXPECT_EQ(node->op->count.reversals, run);
 			EXPECT_EQ(node->inputs[1]->op->count.rows, run * 30000);
 		}
+		test_engine_end(t);
+		test_case_end();
+	}
+}
+
+/* Ranges -------------------------------------------------------------------------------------- */
+
+#define RANGE_ROWS 5000
+
+/* Rows of a start, a wide text and an end, in no order. Some intervals are far longer than others,
+ * and some lack an end. */
+static void
+add_intervals(TestTable *t, int32_t n, bool are_points, uint32_t text_bytes)
+{
+	add_rows(t, n, 0, 0, text_bytes, false);
+	for (int32_t i = 0; i < n; i++)
+	{
+		BfCell *row = test_row(t, i);
+
+		row[0].v.i = test_below(RANGE_ROWS);
+		row[2].v.i = row[0].v.i + (are_points ? 0 : test_below(test_one_in(1000) ? RANGE_ROWS : 4));
+		row[test_one_in(2) ? 0 : 2].is_null = test_one_in(3000);
+	}
+}
+
+/* Either side or both have the intervals. With the tiny budget, the build side takes many passes.
+ */
+TEST(engine_join_searches_ranges)
+{
+	const int first = test_below(NULL_AWARE);
+
+	for (int i = 0; i < test_rounds(NULL_AWARE) && !test_failed(); i++)
+	{
+		const Kind kind = (Kind) ((first + 4 * i) % NULL_AWARE);
+		TestTable *sides = TEST_NEW(TestTable, 2);
+		TestEngine *t = test_engine(i % 3 == 2 ? 1 : 3, i % 4 != 3);
+		const int points = test_below(3);
+		TestNode *node;
+		Join *j;
+
+		add_intervals(&sides[0], RANGE_ROWS / 4, points == 0, 1000);
+		add_intervals(&sides[1], RANGE_ROWS / 2, points == 1, 1000);
+		j = plain_join(&sides[0], &sides[1], kind);
+		j->how.n_keys = 0;
+		j->how.build_rows_max = 0;
+		j->tested_kind = BF_LANE_INT;
+		j->halves[0] = j->halves[1] = true;
+		for (int k = 0; k < OPERANDS; k++)
+			j->operands[k] =
+				(BfJoinOperand){k % 2 * 2, test_one_in(3) ? BF_JOIN_EVERY_NULL : BF_JOIN_NO_LANE};
+		set_test(j);
+		node = join_node(j, test_source(&sides[0]), test_source(&sides[1]), INT64_MAX);
+		((TestSource *) node->inputs[1]->how)->task_rows = 50;
+		if (test_build(t, node) != BF_OK || test_read(node, test_one_in(2)) != BF_OK)
+			test_fail(__FILE__, __LINE__, "kind %d: %s", (int) kind, test_err.text);
+		/* A piece of one row has no index. */
+		EXPECT(node->op->count.rejected_rows <= sides[0].n);
 		test_engine_end(t);
 		test_case_end();
 	}

@@ -164,6 +164,8 @@ consume(BfOperator *op, int32_t slot, const BfChunk *given, BfError *err)
 		bfi_top_drop_nulls(given, b->how->top->bounded, chunk.rows);
 	drop_repeats(b->how, keys[0], &chunk);
 	bf_chunk_recount(&chunk);
+	if (b->how->range != NULL)
+		bfi_range_filters_widen(&b->extremes, b->how->range, &chunk);
 	bf_engine_lock(op->engine);
 	is_closed = b->spilled || b->gave_up;
 	if (!is_closed && !b->failed)
@@ -243,6 +245,7 @@ static BfStatus
 start(BfOperator *op, BfError *err)
 {
 	BfiJoinBuild *b = (BfiJoinBuild *) op;
+	const bool filters = op->engine->uses_filters && !bfi_join_keeps_unmatched(b->how);
 
 	b->failed = false;
 	b->spilled = false;
@@ -250,6 +253,8 @@ start(BfOperator *op, BfError *err)
 	b->has_rows = false;
 	b->has_null_key = false;
 	b->side.n = b->n_filters = 0;
+	if (b->how->range != NULL)
+		bfi_range_filters_init(&b->extremes, b->how->range, op->shape, filters ? op->parent : NULL);
 	BF_TRY(bf_join_table_new(op->arena, b->how, op->shape, &b->table, err));
 	b->table->columns->expected =
 		(uint32_t) (b->how->build_rows_expected < EXPECTED_ROWS_MAX ? b->how->build_rows_expected
@@ -268,7 +273,7 @@ start(BfOperator *op, BfError *err)
 		return BF_OK;
 	bf_operator_drop_states(op);
 	BF_TRY(bf_join_table_index(b->table, op->engine, err));
-	if (!op->engine->uses_filters || bfi_join_keeps_unmatched(b->how))
+	if (!filters)
 		return BF_OK;
 	BF_TRY(bfi_join_filters_new(op->arena, b->table, op->parent, &b->filters, err));
 	b->n_filters = b->how->n_keys;

@@ -151,22 +151,25 @@ bf_join_table_find(const BfJoinTable *t, const BfLane *const *keys, uint64_t *ro
 		find_by_hash(t, keys, rows, n, matches);
 }
 
-/* The number of ascending values that are less than x, or with `or_equal` no greater. */
 static inline uint32_t
-count_below(const int64_t *values, uint32_t n, int64_t x, bool or_equal)
+after_skip(const BfJoinTable *t, uint32_t at)
 {
-	const int64_t *first = values;
-
-	for (; n > 1; n -= n / 2)
-		first += (first[n / 2 - 1] < x) | (or_equal & (first[n / 2 - 1] == x)) ? n / 2 : 0;
-	return (uint32_t) (first - values) + (uint32_t) ((*first < x) | (or_equal & (*first == x)));
+	return at + 1 + atomic_load_explicit(&t->skips[at], memory_order_relaxed);
 }
 
-BfJoinSpan
-bf_join_table_narrow(const BfJoinTable *t, BfJoinSpan span, int64_t at_least, int64_t at_most)
+/* The members on the way learn where it ends. Threads may overwrite a skip with a shorter one. */
+uint32_t
+bf_join_table_skip_matched(const BfJoinTable *t, BfJoinSpan span)
 {
-	const uint32_t n = span.end - span.first;
+	uint32_t end = span.first;
 
-	return (BfJoinSpan){span.first + count_below(t->reaches + span.first, n, at_least, false),
-						span.first + count_below(t->starts + span.first, n, at_most, true)};
+	while (end < span.end && bf_join_table_is_matched(t, t->members[end]))
+		end = after_skip(t, end);
+	for (uint32_t at = span.first, next; at < end; at = next)
+	{
+		next = after_skip(t, at);
+		if (next < end)
+			atomic_store_explicit(&t->skips[at], end - at - 1, memory_order_relaxed);
+	}
+	return end < span.end ? end : span.end;
 }

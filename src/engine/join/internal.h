@@ -2,10 +2,13 @@
  * engine/join/internal.h: private declarations of the hash join (join.h).
  *
  *   join.c (the operator) --> build.c (its sink), partitions.c --> probe.c --> table.c, find.c
+ *
+ * A range join adds range.c and sweep.c, a top join the files top_*.c, and both search ranks.c.
  */
 #ifndef BF_ENGINE_JOIN_INTERNAL_H
 #define BF_ENGINE_JOIN_INTERNAL_H
 
+#include "engine/join/range.h"
 #include "engine/join/table.h"
 #include "engine/spill/parts.h"
 
@@ -91,6 +94,7 @@ typedef struct BfiJoinBuild
 	atomic_bool has_null_key;
 	int32_t n_filters;
 	BfRuntimeFilter *filters; /* a runtime filter for each join key */
+	BfiRangeFilters extremes;
 } BfiJoinBuild;
 
 extern BfStatus bfi_join_build_new(BfOperator *input, const BfJoining *how, BfiJoinBuild **out,

@@ -47,7 +47,7 @@ static bool
 is_reversible(const BfJoining *how)
 {
 	return how->build_rows_max > 0 && how->pairs && how->probe_rows == BF_JOIN_NONE &&
-		   how->build_rows == BF_JOIN_NONE && how->n_keys > 0 && how->range == NULL &&
+		   how->build_rows == BF_JOIN_NONE && (how->n_keys > 0 || how->range != NULL) &&
 		   how->top == NULL && !how->never_spills;
 }
 
@@ -63,6 +63,23 @@ reverse_lanes(BfArena *a, const BfJoinLane **lanes, int32_t n, BfError *err)
 	return BF_OK;
 }
 
+static BfJoinBound
+reversed_bound(BfJoinBound b)
+{
+	return bfi_range_has(&b) ? (BfJoinBound){b.probe, b.build, b.strict, b.collation} : b;
+}
+
+static BfStatus
+reverse_range(BfArena *a, const BfJoinRange **range, BfError *err)
+{
+	BfJoinRange *reversed;
+
+	BF_NEW(a, reversed, 1, err);
+	*reversed = (BfJoinRange){reversed_bound((*range)->lower), reversed_bound((*range)->upper)};
+	*range = reversed;
+	return BF_OK;
+}
+
 static BfStatus
 new_reversed(BfArena *a, const BfJoining *how, const BfJoining **out, BfError *err)
 {
@@ -74,6 +91,8 @@ new_reversed(BfArena *a, const BfJoining *how, const BfJoining **out, BfError *e
 	r->build_rows_expected = how->build_rows_max;
 	r->build_rows_max = 0;
 	*out = r;
+	if (r->range != NULL)
+		BF_TRY(reverse_range(a, &r->range, err));
 	BF_TRY(reverse_lanes(a, &r->tested, r->n_tested, err));
 	return reverse_lanes(a, &r->outputs, r->n_outputs, err);
 }
@@ -143,6 +162,10 @@ start(BfOperator *op, BfError *err)
 	for (int32_t k = 0; k < b->n_filters; k++)
 		if (b->filters[k].maker != NULL)
 			bf_operator_push_filter(op->inputs[0], j->how.probe_keys[k], &b->filters[k]);
+	if (b->extremes.upper.maker != NULL)
+		bf_operator_push_filter(op->inputs[0], j->how.range->upper.probe.lane, &b->extremes.upper);
+	if (b->extremes.lower.maker != NULL)
+		bf_operator_push_filter(op->inputs[0], j->how.range->lower.probe.lane, &b->extremes.lower);
 	return bf_operator_start(op->inputs[0], err);
 }
 
@@ -175,7 +198,9 @@ cut_own_task(Join *j, BfTask *task)
 		j->phase = PHASE_DONE;
 	else if (b->spilled)
 	{
-		*task = (BfTask){&j->op, .number = j->next++};
+		*task = (BfTask){&j->op,
+						 .owner_only = j->how.range != NULL && bfi_range_needs_owner(j->how.range),
+						 .number = j->next++};
 		task->rows = bf_parts_size(j->side.list, j->side.n, (int32_t) task->number).rows +
 					 bf_parts_size(b->side.list, b->side.n, (int32_t) task->number).rows;
 	}

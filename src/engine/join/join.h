@@ -3,7 +3,7 @@
  *
  * All rows of the build side go into a table, and the rows of the probe side look for their matches
  * there. A match has equal keys and passes the test. Keys are equal when their bits are, and NULL
- * equals nothing. Without keys, all pairs are tested.
+ * equals nothing. Without keys, all pairs are tested, unless the join has a range to search for.
  *
  *   SQL                     pairs   probe_rows   build_rows
  *   inner                   yes
@@ -20,12 +20,15 @@
 #ifndef BF_ENGINE_JOIN_JOIN_H
 #define BF_ENGINE_JOIN_JOIN_H
 
+#include "engine/compute/aggregate.h"
 #include "engine/operator/evaluator.h"
 
 #define BF_JOIN_KEYS_MAX 16
 /* Pseudo column number for a mark join's flag, which is 1 if the row has a match, and else 0. */
 #define BF_JOIN_MARK (-1)
 #define BF_JOIN_NO_LANE (-2)
+/* Pseudo column number for BfJoinOperand.unknown, which stands for a column without NULLs. */
+#define BF_JOIN_EVERY_NULL (-3)
 
 /* Selects the rows of one side that a join outputs unpaired, with NULLs for the other side. */
 typedef enum BfJoinRows
@@ -43,17 +46,34 @@ typedef struct BfJoinLane
 } BfJoinLane;
 
 /*
- * The bounds of a range join. The join condition implies `start <= at_most` and
- * `reach >= at_least`, where start and reach are columns of the build side. Each key's rows are
- * then sorted by start, and searched. The columns are INT or FLOAT. Either bound may be
- * BF_JOIN_NO_LANE.
+ * A column that a bound compares. A row with NULL there has no match, unless its value is unknown.
+ * An unknown value, such as that of an expression which has failed, fulfils the bound with any
+ * other.
+ */
+typedef struct BfJoinOperand
+{
+	int32_t lane;
+	/* The column that is not NULL where a NULL means an unknown value, or BF_JOIN_NO_LANE. */
+	int32_t unknown;
+} BfJoinOperand;
+
+/* An inequality that the join's test implies. Both columns have one kind. */
+typedef struct BfJoinBound
+{
+	BfJoinOperand build; /* its lane is BF_JOIN_NO_LANE if the join lacks this bound */
+	BfJoinOperand probe;
+	bool strict;				  /* true if equal values do not match */
+	const BfCollation *collation; /* compares BYTES; borrowed; NULL means memcmp */
+} BfJoinBound;
+
+/*
+ * The bounds of a range join, which sorts each key's rows and searches them (range.h). Either side
+ * or both may have the intervals. The extremes of the build side filter the probe side.
  */
 typedef struct BfJoinRange
 {
-	int32_t start;
-	int32_t at_most;
-	int32_t reach;
-	int32_t at_least;
+	BfJoinBound upper; /* build <= probe */
+	BfJoinBound lower; /* build >= probe */
 } BfJoinRange;
 
 typedef struct BfJoinTop BfJoinTop;
@@ -83,7 +103,7 @@ typedef struct BfJoining
 	bool never_spills;
 	/*
 	 * Number of build rows above which the join swaps its sides. 0: never. It counts only for an
-	 * inner join with keys that may spill, and is neither a range join nor a top-N join.
+	 * inner join with keys or a range that may spill, and is no top-N join.
 	 */
 	double build_rows_max;
 	double build_rows_expected;

@@ -3,7 +3,8 @@
  *
  * A partition of the build side that is far too large is divided again. What is still too large,
  * such as the rows of one key, is joined in passes, with one table full after another. A top join
- * merges it instead (top_merge.c).
+ * merges it instead (top_merge.c). A range join sorts it for the passes, if they are many
+ * (sweep.c).
  */
 #include "engine/join/top_internal.h"
 #include "engine/pipeline/engine.h"
@@ -11,6 +12,8 @@
 #define DEPTH_MAX 4
 /* Up to so many passes cost less than to write both sides again. */
 #define PASSES_MAX 3
+/* Up to so many cost less than to sort both sides of a range join. */
+#define UNSORTED_PASSES_MAX 4
 #define ROW_EXTRA_BYTES 32
 #define MATCHED_BYTES (BF_VALIDITY_WORDS * sizeof(uint64_t))
 
@@ -39,6 +42,8 @@ struct BfiPartJoiner
 	BfOperator *join;
 	BfiProber *prober;
 	BfiTopMerger *merger; /* NULL until needed */
+	BfArena *of_sweep;
+	BfiSweep *sweep; /* NULL unless the partition is sorted */
 	BfJoinTable *table;
 	BfColumnsWriter *writer;
 	size_t bytes_max;
@@ -71,6 +76,7 @@ bfi_part_joiner_new(BfArena *a, const BfiJoinBuild *build, const BfiJoinSide *pr
 	*out = j;
 	for (int side = 0; side < 2; side++)
 		BF_TRY(bf_parts_reader_new(a, &j->levels->sides[side].shape, &j->readers[side], err));
+	BF_TRY(bf_arena_child(a, "sweep", SIZE_MAX, &j->of_sweep, err));
 	BF_TRY(bf_buffer_new(a, SIZE_MAX, &j->matched, err));
 	BF_TRY(bf_columns_writer_new(a, build->op.shape.n_lanes, &j->writer, err));
 	return bf_join_table_new(a, j->how, build->op.shape, &j->table, err);
@@ -151,6 +157,8 @@ enter_part(BfiPartJoiner *j, Level *level, BfError *err)
 	BfPartSize sizes[2];
 	double bytes;
 
+	bf_arena_reset(j->of_sweep);
+	j->sweep = NULL;
 	for (int side = 0; side < 2; side++)
 	{
 		sizes[side] = bf_parts_size(level->sides[side].list, level->sides[side].n, part);
@@ -163,13 +171,18 @@ enter_part(BfiPartJoiner *j, Level *level, BfError *err)
 	bytes = (double) sizes[1].bytes + (double) sizes[1].rows * ROW_EXTRA_BYTES;
 	if (j->how->top != NULL)
 		bytes = (bytes + (double) sizes[1].rows * BFI_TOP_BYTES_PER_ROW) * PASSES_MAX;
+	if (j->how->range != NULL)
+		bytes += (double) sizes[1].rows * BFI_RANGE_BYTES_PER_ROW;
 	if (bytes > (double) j->bytes_max * PASSES_MAX && j->how->n_keys > 0 &&
 		j->depth + 1 < DEPTH_MAX && j->rows_left < level->rows_above / 2)
 		return divide(j, bytes, err);
 	j->has_passes = false;
 	j->matched->len = 0;
 	j->phase = PHASE_LOAD;
-	return BF_OK;
+	if (j->how->range == NULL || bytes <= (double) j->bytes_max * UNSORTED_PASSES_MAX)
+		return BF_OK;
+	bf_columns_clear(j->table->columns, true);
+	return bfi_sweep_new(j->of_sweep, j->join, j->how, j->readers, &j->sweep, err);
 }
 
 /* Joining ------------------------------------------------------------------------------------- */
@@ -202,9 +215,10 @@ load_table(BfiPartJoiner *j, BfError *err)
 	while (j->rows_left > 0 &&
 		   (j->table->columns->n == 1 || bf_join_table_bytes(j->table) < j->bytes_max))
 	{
-		BF_TRY(read_chunk(j, 1, err));
+		BF_TRY(j->sweep != NULL ? bfi_sweep_read_build(j->sweep, &j->chunk, err)
+								: read_chunk(j, 1, err));
 		BF_TRY(bf_columns_append(j->table->columns, j->writer, &j->chunk, err));
-		j->rows_left -= j->chunk.n;
+		j->rows_left -= j->chunk.n_selected;
 	}
 	if (j->rows_left > 0 && j->how->top != NULL)
 		return begin_merge(j, err);
@@ -220,8 +234,11 @@ static BfStatus
 probe_next_chunk(BfiPartJoiner *j, BfError *err)
 {
 	BfiJoinPass pass = {NULL, j->rows_left == 0};
+	size_t number = j->n_chunks++;
 
-	BF_TRY(read_chunk(j, 0, err));
+	BF_TRY(j->sweep != NULL
+			   ? bfi_sweep_read_probe(j->sweep, j->table, &j->chunk, &number, &pass.is_last, err)
+			   : read_chunk(j, 0, err));
 	if (j->chunk.n == 0)
 	{
 		j->phase = PHASE_BUILD_ROWS;
@@ -229,8 +246,8 @@ probe_next_chunk(BfiPartJoiner *j, BfError *err)
 	}
 	if (j->has_passes && j->how->probe_rows != BF_JOIN_NONE)
 	{
-		BF_TRY(bf_buffer_grow(j->matched, ++j->n_chunks * MATCHED_BYTES, err));
-		pass.matched = (uint64_t *) (void *) (j->matched->data + (j->n_chunks - 1) * MATCHED_BYTES);
+		BF_TRY(bf_buffer_grow(j->matched, (number + 1) * MATCHED_BYTES, err));
+		pass.matched = (uint64_t *) (void *) (j->matched->data + number * MATCHED_BYTES);
 	}
 	return bfi_prober_begin(j->prober, j->table, &j->chunk, pass, err);
 }

@@ -5,10 +5,13 @@
  * are fetched. Otherwise pairs of rows are listed, a chunk of them at a time, so the work follows
  * the number of pairs however they are spread. The rows that come out by themselves follow.
  */
+#include "base/minmax.h"
 #include "engine/join/top_internal.h"
 
 /* The matches of a dictionary's entries are remembered up to this size. */
 #define ENTRIES_MAX 65536
+/* A list of pairs ends after so many steps through scattered candidates, even if it is empty. */
+#define STEPS_MAX (4 * BF_BATCH_ROWS)
 
 typedef enum Phase
 {
@@ -51,6 +54,7 @@ struct BfiProber
 		*spans; /* by row: its candidates that are left; NULL until needed, as are the next */
 	uint16_t *probe_rows;
 	uint32_t *build_rows;
+	int64_t *limits;		/* by row: that of the table's `ranks`; only a range join has them */
 	BfiTopMatches *matches; /* by row; only a top join has them */
 };
 
@@ -68,6 +72,8 @@ bfi_prober_new(BfArena *a, BfOperator *join, const BfiJoinBuild *build, BfiProbe
 	BF_NEW_RAW(a, p->heads, BF_BATCH_ROWS, err);
 	if (p->how->top != NULL)
 		BF_NEW_RAW(a, p->matches, BF_BATCH_ROWS, err);
+	if (p->how->range != NULL)
+		BF_NEW_RAW(a, p->limits, BF_BATCH_ROWS, err);
 	BF_TRY(bf_buffer_new(a, SIZE_MAX, &p->entries, err));
 	if (p->how->test.has_condition)
 		BF_TRY(bf_evaluator_new(a, &p->how->test, &join->count, &p->evaluator, err));
@@ -195,19 +201,10 @@ find_by_entries(BfiProber *p, const BfLane *key, int32_t n, BfError *err)
 	return BF_OK;
 }
 
-static int64_t
-bound_of(const BfChunk *c, int32_t lane, int64_t row, int64_t otherwise)
-{
-	return lane == BF_JOIN_NO_LANE
-			   ? otherwise
-			   : bf_lane_rank(c->lanes[lane].kind, c->lanes[lane].data.ints + row);
-}
-
 static BfStatus
 find_candidates(BfiProber *p, BfError *err)
 {
 	const BfJoinTable *t = p->table;
-	const BfJoinRange *range = t->starts != NULL ? p->how->range : NULL;
 	const BfChunk *c = p->chunk;
 
 	if (p->spans == NULL)
@@ -220,11 +217,8 @@ find_candidates(BfiProber *p, BfError *err)
 		BF_EACH_ROW(p->open, c->n, p->spans[i] = ((BfJoinSpan){p->heads[i], p->heads[i] + 1}))
 	else
 		BF_EACH_ROW(p->open, c->n, p->spans[i] = t->spans[p->heads[i]]);
-	if (range != NULL)
-		BF_EACH_ROW(p->open, c->n,
-					p->spans[i] = bf_join_table_narrow(t, p->spans[i],
-													   bound_of(c, range->at_least, i, INT64_MIN),
-													   bound_of(c, range->at_most, i, INT64_MAX)));
+	if (t->spans != NULL && p->how->range != NULL)
+		BF_TRY(bfi_range_find(t, c, p->open, p->spans, p->limits, err));
 	p->row = 0;
 	/* Where one match settles a row, the first few candidates of all rows are tried first. */
 	p->quota = p->how->pairs || p->how->build_rows != BF_JOIN_NONE ? UINT32_MAX : 1;
@@ -237,7 +231,7 @@ find_top_matches(BfiProber *p, BfError *err)
 {
 	const int32_t n = p->chunk->n;
 
-	bfi_top_find(p->table, p->chunk, p->heads, p->open, p->matches);
+	BF_TRY(bfi_top_find(p->table, p->chunk, p->heads, p->open, p->matches, err));
 	p->phase = p->how->top->count == 1 ? PHASE_IN_PLACE : PHASE_PAIRS;
 	if (p->phase == PHASE_PAIRS)
 		return find_candidates(p, err);
@@ -305,7 +299,7 @@ join_in_place(BfiProber *p, const BfChunk **out, BfError *err)
 		BF_EACH_ROW(p->open, n, p->heads[i] &= -(uint32_t) bf_valid(p->matched, (int32_t) i));
 	}
 	if (p->table->matched != NULL)
-		BF_EACH_ROW(p->matched, n, (void) bf_join_table_mark_matched(p->table, p->heads[i]));
+		BF_EACH_ROW(p->matched, n, bf_join_table_mark_matched(p->table, p->heads[i]));
 	if (!p->how->pairs)
 		return give_rows(p, out, err);
 	p->phase = PHASE_DONE;
@@ -313,48 +307,69 @@ join_in_place(BfiProber *p, const BfChunk **out, BfError *err)
 						 p->heads, out, err);
 }
 
-/* Have all rows of the key had a match, where nothing else is wanted of them? */
-static inline bool
-is_settled(const BfiProber *p, int32_t row)
+/* These two list the candidates of p->row from position n on, up to `end`, and return the new n. */
+static inline uint32_t
+list_adjacent(BfiProber *p, uint32_t n, uint32_t end)
+{
+	const uint32_t *members = p->table->members;
+	BfJoinSpan *span = &p->spans[p->row];
+	const uint32_t taken = BF_MIN(span->end - span->first, end - n);
+
+	for (uint32_t i = span->first; i < span->first + taken; i++, n++)
+	{
+		p->probe_rows[n] = (uint16_t) p->row;
+		p->build_rows[n] = members != NULL ? members[i] : i;
+	}
+	span->first += taken;
+	return n;
+}
+
+/* It passes over the members that end too early, and those of which no further match is wanted. */
+static inline uint32_t
+list_scattered(BfiProber *p, uint32_t n, uint32_t end, int32_t *steps)
 {
 	const BfJoinTable *t = p->table;
-	const uint32_t head = p->heads[row];
+	BfJoinSpan span = p->spans[p->row];
 
-	return t->n_matched != NULL &&
-		   atomic_load_explicit(&t->n_matched[head], memory_order_relaxed) ==
-			   t->spans[head].end - t->spans[head].first;
+	for (; span.first < span.end && n < end && *steps < STEPS_MAX; ++*steps)
+		if (t->ranks != NULL && t->ranks->levels[0][span.first] > p->limits[p->row])
+			span.first = bfi_ranks_first(t->ranks, span, p->limits[p->row]);
+		else if (t->skips != NULL && bf_join_table_is_matched(t, t->members[span.first]))
+			span.first = bf_join_table_skip_matched(t, span);
+		else
+		{
+			p->probe_rows[n] = (uint16_t) p->row;
+			p->build_rows[n++] = t->members[span.first++];
+		}
+	p->spans[p->row] = span;
+	return n;
 }
 
 /* Returns the number of pairs. After the last row of a round, p->row is 0 again. */
 static int32_t
 list_pairs(BfiProber *p)
 {
-	const uint32_t *members = p->table->members;
-	int32_t n = 0;
+	const BfJoinTable *t = p->table;
+	const bool is_scattered = t->skips != NULL || (t->ranks != NULL && !t->ranks->descend);
+	int32_t steps = 0;
+	uint32_t n = 0;
 
-	while (n < BF_BATCH_ROWS && (p->row = bf_bits_next(p->open, p->chunk->n, p->row)) >= 0)
+	while (n < BF_BATCH_ROWS && steps < STEPS_MAX &&
+		   (p->row = bf_bits_next(p->open, p->chunk->n, p->row)) >= 0)
 	{
-		BfJoinSpan *span = &p->spans[p->row];
-		const uint32_t left =
-			span->first >= span->end || is_settled(p, p->row) ? 0 : span->end - span->first;
-		const uint32_t room = (uint32_t) (BF_BATCH_ROWS - n);
-		const uint32_t allowed = p->quota < room ? p->quota : room;
-		const uint32_t taken = left < allowed ? left : allowed;
+		const uint32_t end = n + BF_MIN(p->quota, BF_BATCH_ROWS - n);
+		bool is_done;
 
-		for (uint32_t i = span->first; i < span->first + taken; i++, n++)
-		{
-			p->probe_rows[n] = (uint16_t) p->row;
-			p->build_rows[n] = members != NULL ? members[i] : i;
-		}
-		span->first += taken;
-		if (taken == left)
+		n = is_scattered ? list_scattered(p, n, end, &steps) : list_adjacent(p, n, end);
+		is_done = p->spans[p->row].first == p->spans[p->row].end;
+		if (is_done)
 			bf_validity_set(p->open, p->row, false);
-		p->row += taken == left || p->quota != UINT32_MAX;
+		p->row += is_done || p->quota != UINT32_MAX;
 	}
 	if (p->row < 0)
 		p->quota = p->quota < BF_BATCH_ROWS ? p->quota * 4 : p->quota;
 	p->row = p->row < 0 ? 0 : p->row;
-	return n;
+	return (int32_t) n;
 }
 
 static int32_t
@@ -380,9 +395,7 @@ note_matches(BfiProber *p, int32_t n)
 	for (int32_t i = 0; p->how->probe_rows != BF_JOIN_NONE && i < n; i++)
 		bf_validity_set(p->matched, p->probe_rows[i], true);
 	for (int32_t i = 0; t->matched != NULL && i < n; i++)
-		if (bf_join_table_mark_matched(t, p->build_rows[i]) && t->n_matched != NULL)
-			atomic_fetch_add_explicit(&t->n_matched[p->heads[p->probe_rows[i]]], 1,
-									  memory_order_relaxed);
+		bf_join_table_mark_matched(t, p->build_rows[i]);
 	for (int32_t w = 0; p->quota != UINT32_MAX && w < bf_lane_words(p->chunk->n); w++)
 		p->open[w] &= ~p->matched[w];
 }
@@ -434,7 +447,7 @@ bfi_prober_build_rows(BfiProber *p, const BfJoinTable *t, int64_t *row, int64_t 
 	for (; *row < end && pairs.n < BF_BATCH_ROWS; ++*row)
 	{
 		p->heads[pairs.n] = (uint32_t) *row;
-		pairs.n += atomic_load_explicit(&t->matched[*row], memory_order_relaxed) == wanted;
+		pairs.n += bf_join_table_is_matched(t, (uint32_t) *row) == wanted;
 	}
 	p->table = t;
 	p->chunk = NULL;

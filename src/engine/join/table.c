@@ -4,8 +4,8 @@
 #include "engine/join/table.h"
 
 #include "base/minmax.h"
-#include "base/sort.h"
 #include "engine/compute/hash.h"
+#include "engine/join/range.h"
 #include "engine/join/top_internal.h"
 #include "engine/pipeline/each.h"
 #include "kernels/kernels.h"
@@ -22,12 +22,6 @@
 #define FILLING_WORKERS_MIN 3
 /* Each of them gets at least this part of the rows from which threads pay. */
 #define FILLING_PART 16
-
-typedef struct Ranked
-{
-	int64_t rank;
-	uint32_t row;
-} Ranked;
 
 BfStatus
 bf_join_table_new(BfArena *a, const BfJoining *how, BfShape shape, BfJoinTable **out, BfError *err)
@@ -46,7 +40,9 @@ bf_join_table_new(BfArena *a, const BfJoining *how, BfShape shape, BfJoinTable *
 size_t
 bf_join_table_bytes(const BfJoinTable *t)
 {
-	const size_t extra = t->how->top != NULL ? BFI_TOP_BYTES_PER_ROW : 0;
+	const size_t extra = t->how->top != NULL	 ? BFI_TOP_BYTES_PER_ROW
+						 : t->how->range != NULL ? BFI_RANGE_BYTES_PER_ROW
+												 : 0;
 
 	return bf_columns_bytes(t->columns) + t->columns->n * (INDEX_BYTES_PER_ROW + extra);
 }
@@ -287,15 +283,13 @@ fill_slots(BfJoinTable *t, BfEngine *e, uint32_t **heads, BfError *err)
 
 /* Spans --------------------------------------------------------------------------------------- */
 
+/* `sorted` has the rows in the order that each span gets; NULL: that of their numbers. */
 static BfStatus
-make_spans(BfJoinTable *t, const uint32_t *heads, BfError *err)
+make_spans(BfJoinTable *t, const uint32_t *heads, const uint32_t *sorted, BfError *err)
 {
 	const uint32_t n = t->columns->n;
-	const uint32_t *sorted = NULL;
 	uint32_t total = 0;
 
-	if (t->how->top != NULL)
-		BF_TRY(bfi_top_sort(t, &sorted, err));
 	BF_NEW(t->arena, t->spans, n, err);
 	BF_NEW_RAW(t->arena, t->members, n, err);
 	for (uint32_t row = 1; row < n; row++)
@@ -313,54 +307,24 @@ make_spans(BfJoinTable *t, const uint32_t *heads, BfError *err)
 
 		t->members[t->spans[heads[row]].end++] = row;
 	}
-	return t->how->top != NULL ? bfi_top_index(t, err) : BF_OK;
-}
-
-static int
-compare_ranked(const void *x, const void *y)
-{
-	const Ranked *a = x;
-	const Ranked *b = y;
-
-	return a->rank != b->rank ? (a->rank < b->rank ? -1 : 1)
-							  : (a->row > b->row) - (a->row < b->row);
-}
-
-static int64_t
-rank_of(const BfColumn *c, uint32_t row)
-{
-	return bf_column_valid(c, row) ? bf_lane_rank(c->kind, bf_column_words(c) + row) : INT64_MIN;
+	return BF_OK;
 }
 
 static BfStatus
-sort_spans(BfJoinTable *t, BfError *err)
+make_sorted_spans(BfJoinTable *t, uint32_t *heads, BfError *err)
 {
-	const BfColumn *start = &t->columns->list[t->how->range->start];
-	const BfColumn *reach = &t->columns->list[t->how->range->reach];
-	const uint32_t n = t->columns->n;
-	Ranked *ranked;
+	const BfJoinTop *top = t->how->top;
+	const BfSortKey key = top != NULL ? (BfSortKey){} : bfi_range_order(t->how->range);
+	const uint32_t *sorted;
+	BfOrderer *orderer;
 
-	BF_NEW_RAW(t->arena, t->starts, n, err);
-	BF_NEW_RAW(t->arena, t->reaches, n, err);
-	BF_NEW_RAW(t->arena, ranked, n, err);
-	for (const BfJoinSpan *span = t->spans; span < t->spans + n; span++)
-	{
-		int64_t furthest = INT64_MIN;
-
-		for (uint32_t i = span->first; i < span->end; i++)
-			ranked[i] = (Ranked){rank_of(start, t->members[i]), t->members[i]};
-		if (span->end - span->first > 1)
-			bf_sort(ranked + span->first, span->end - span->first, sizeof *ranked, compare_ranked);
-		for (uint32_t i = span->first; i < span->end; i++)
-		{
-			const int64_t own = rank_of(reach, ranked[i].row);
-
-			t->members[i] = ranked[i].row;
-			t->starts[i] = ranked[i].rank;
-			t->reaches[i] = furthest = own > furthest ? own : furthest;
-		}
-	}
-	return bf_check_cancel(bf_arena_host(t->arena), err);
+	if (top == NULL)
+		bfi_range_drop_nulls(t, heads);
+	BF_TRY(bf_orderer_new(t->arena, top != NULL ? top->order : (BfOrder){1, &key}, &orderer, err));
+	BF_TRY(bf_orderer_sort(orderer, t->columns, &sorted, err));
+	BF_TRY(make_spans(t, heads, sorted, err));
+	bf_orderer_release(orderer);
+	return top != NULL ? bfi_top_index(t, err) : bfi_range_index(t, err);
 }
 
 BfStatus
@@ -373,13 +337,12 @@ bf_join_table_index(BfJoinTable *t, BfEngine *e, BfError *err)
 	BF_TRY(choose_slots(t, err));
 	BF_TRY(fill_slots(t, e, &heads, err));
 	if (heads != NULL)
-		BF_TRY(make_spans(t, heads, err));
-	if (heads != NULL && t->how->range != NULL)
-		BF_TRY(sort_spans(t, err));
+		BF_TRY(t->how->top != NULL || t->how->range != NULL ? make_sorted_spans(t, heads, err)
+															: make_spans(t, heads, NULL, err));
 	if (t->how->build_rows != BF_JOIN_NONE)
 		BF_NEW(t->arena, t->matched, t->columns->n, err);
 	if (t->matched != NULL && heads != NULL && !t->how->pairs)
-		BF_NEW(t->arena, t->n_matched, t->columns->n, err);
+		BF_NEW(t->arena, t->skips, t->columns->n, err);
 	return BF_OK;
 }
 
@@ -389,7 +352,7 @@ bf_join_table_reset_matches(BfJoinTable *t)
 	for (uint32_t row = 0; t->matched != NULL && row < t->columns->n; row++)
 	{
 		t->matched[row] = false;
-		if (t->n_matched != NULL)
-			t->n_matched[row] = 0;
+		if (t->skips != NULL)
+			t->skips[row] = 0;
 	}
 }

@@ -40,18 +40,20 @@ typedef struct BfJoinTable
 	 */
 	BfJoinSpan *spans;
 	uint32_t *members;
+	/* Ranks of the members by a range join's upper bound, which ascend in each span; else NULL. */
+	BfJoinRanks *starts;
 	/*
-	 * For a range join, the range start of each row in `members`, as an order-preserving integer.
+	 * Ranks of the members by a range join's lower bound, or by the inequality of a top-N join;
+	 * else NULL. A top-N join always has `spans`.
 	 */
-	int64_t *starts;
-	/* For a range join, the running maximum of the range ends among each key's rows. */
-	int64_t *reaches;
-	/* Index of the inequality's column in a top-N join, which always has `spans`. */
 	BfJoinRanks *ranks;
 	/* For each row, whether it had a match; NULL unless build rows are output unpaired. */
 	atomic_bool *matched;
-	/* Number of matched rows of each key, indexed like `spans`; may be NULL. */
-	atomic_uint *n_matched;
+	/*
+	 * For each matched member, a number of members after it that are matched too. NULL unless a
+	 * row's first match is all that is wanted of it.
+	 */
+	atomic_uint *skips;
 } BfJoinTable;
 
 extern BfStatus bf_join_table_new(BfArena *a, const BfJoining *how, BfShape shape,
@@ -69,21 +71,21 @@ extern void bf_join_table_reset_matches(BfJoinTable *t);
 extern void bf_join_table_find(const BfJoinTable *t, const BfLane *const *keys, uint64_t *rows,
 							   int32_t n, uint32_t *matches);
 
-/*
- * For a range join, narrows a key's range of build rows to the rows that can satisfy both bounds.
- */
-extern BfJoinSpan
-bf_join_table_narrow(const BfJoinTable *t, BfJoinSpan span, int64_t at_least, int64_t at_most);
+/* Returns the span's first position whose row has no match yet, or its end. It needs `skips`. */
+extern uint32_t bf_join_table_skip_matched(const BfJoinTable *t, BfJoinSpan span);
 
-/*
- * Marks a build row as matched, and returns true if this is its first match. Any thread may call
- * this.
- */
 static inline bool
+bf_join_table_is_matched(const BfJoinTable *t, uint32_t row)
+{
+	return atomic_load_explicit(&t->matched[row], memory_order_relaxed);
+}
+
+/* Marks a build row as matched. Any thread may call this. */
+static inline void
 bf_join_table_mark_matched(const BfJoinTable *t, uint32_t row)
 {
-	return !atomic_load_explicit(&t->matched[row], memory_order_relaxed) &&
-		   !atomic_exchange_explicit(&t->matched[row], true, memory_order_relaxed);
+	if (!bf_join_table_is_matched(t, row))
+		atomic_store_explicit(&t->matched[row], true, memory_order_relaxed);
 }
 
 /*

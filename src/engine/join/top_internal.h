@@ -21,8 +21,6 @@ bfi_top_drop_nulls(const BfChunk *chunk, int32_t lane, uint64_t *rows)
 /* Bytes that a top-N join needs for each row while it indexes the table, beside the hash index. */
 #define BFI_TOP_BYTES_PER_ROW (BF_ORDER_BYTES_PER_ROW + 16)
 
-/* Sets *rows to the table's row numbers in the join's sort order; valid until bfi_top_index. */
-extern BfStatus bfi_top_sort(BfJoinTable *t, const uint32_t **rows, BfError *err) BF_MUST_CHECK;
 /* Builds a top-N join's index of its inequality's column, once each key's rows are sorted. */
 extern BfStatus bfi_top_index(BfJoinTable *t, BfError *err) BF_MUST_CHECK;
 
@@ -38,8 +36,8 @@ typedef struct BfiTopMatches
  * Finds each probe row's first match after the join's offset, given its key's first build row in
  * `heads`. Deselects the rows without a match, and sets `matches` for the others.
  */
-extern void bfi_top_find(const BfJoinTable *t, const BfChunk *chunk, const uint32_t *heads,
-						 uint64_t *rows, BfiTopMatches *matches);
+extern BfStatus bfi_top_find(const BfJoinTable *t, const BfChunk *chunk, const uint32_t *heads,
+							 uint64_t *rows, BfiTopMatches *matches, BfError *err) BF_MUST_CHECK;
 /* Goes on to the next match. Returns false if there is none. */
 extern bool bfi_top_advance(const BfJoinTable *t, BfiTopMatches *m);
 

@@ -198,8 +198,8 @@ begin(BfOperator *op, BfState *state, BfError *err)
 }
 
 /* Leaves the rows that have a slot in s->chunk. */
-static void
-find_slots(const Reducer *r, State *s, const BfChunk *given)
+static BfStatus
+find_slots(const Reducer *r, State *s, const BfChunk *given, BfError *err)
 {
 	const BfLane *keys[BF_JOIN_KEYS_MAX];
 	BfChunk *c = &s->chunk;
@@ -209,10 +209,11 @@ find_slots(const Reducer *r, State *s, const BfChunk *given)
 	bf_join_table_find(r->slots.table, keys, c->rows, c->n, s->slots);
 	if (r->nearest.bound != BF_JOIN_NO_LANE)
 	{
-		bfi_top_find(r->slots.table, c, s->slots, c->rows, s->matches);
+		BF_TRY(bfi_top_find(r->slots.table, c, s->slots, c->rows, s->matches, err));
 		BF_EACH_ROW(c->rows, c->n, s->slots[i] = r->slots.table->members[s->matches[i].span.first]);
 	}
 	bf_chunk_recount(c);
+	return BF_OK;
 }
 
 static BfStatus
@@ -291,7 +292,7 @@ next(BfOperator *op, BfState *state, BfTask *task, const BfChunk **out, BfError 
 	if (r->slots.table == NULL || (*out != NULL && (*out)->n_selected == 0))
 		return BF_OK;
 	if (*out != NULL)
-		find_slots(r, s, *out);
+		BF_TRY(find_slots(r, s, *out, err));
 	if (*out != NULL && r->has_heaps)
 		BF_TRY(buffer_good_rows(r, s, err));
 	s->leaving =

@@ -104,6 +104,11 @@ extern Expr *bifang_fragment_extend(BifangFragment *f, Expr *e);
  */
 extern Expr *bifang_fragment_extend_as_text(BifangFragment *f, Expr *jsonb);
 /*
+ * Like bifang_fragment_extend, but a row whose error could be deferred gets NULL. Only such rows
+ * have a value in the vector *failed.
+ */
+extern Expr *bifang_fragment_attempt(BifangFragment *f, Expr *e, int32 *failed);
+/*
  * Appends a vector with a surrogate of the field's values, such as a comparable key, and returns
  * the vector's number.
  */

@@ -236,6 +236,45 @@ bifang_fragment_extend_as_text(BifangFragment *f, Expr *jsonb)
 	return extend(f, jsonb, list_make1(&field));
 }
 
+typedef struct Attempt
+{
+	BfFallback core; /* first: it stands for the whole */
+	BfFallback *inner;
+	int32 failed; /* the last of the results */
+} Attempt;
+
+static BfStatus
+attempt_row(BfFallback *core, const BfLane *inputs, int32_t row, bool *passes, BfCell *results,
+			BfError *err)
+{
+	const Attempt *a = (const Attempt *) core;
+	const BfStatus status = a->inner->row(a->inner, inputs, row, passes, results, err);
+
+	if (status != BF_ERR_VALUE)
+		return status;
+	bf_error_clear(err);
+	for (int32 i = 0; i <= a->failed; i++)
+		results[i] = (BfCell){.is_null = i < a->failed};
+	*passes = true;
+	return BF_OK;
+}
+
+Expr *
+bifang_fragment_attempt(BifangFragment *f, Expr *e, int32 *failed)
+{
+	List *results = NIL;
+	BfEvaluation what =
+		bifang_evaluation(f, NIL, list_make2(e, makeBoolConst(false, true)), &results);
+	BifangField field = *(const BifangField *) linitial(results);
+	Attempt *a = palloc(sizeof *a);
+
+	*a = (Attempt){{attempt_row}, what.fallback, what.shape.n_lanes - 1};
+	what.fallback = &a->core;
+	field.lane = add_lanes(f, &what);
+	*failed = field.lane + a->failed;
+	return bifang_fragment_add(f, field);
+}
+
 int32
 bifang_fragment_surrogate(BifangFragment *f, const Expr *var, BifangSurrogate how)
 {

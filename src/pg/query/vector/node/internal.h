@@ -157,6 +157,14 @@ extern BifangFragment *bifang_build_join(BifangJoin *j);
 /* Rewrites an expression or a list over the two sides so that it refers to the join's outputs. */
 extern void *bifang_over_join(const BifangJoin *j, void *e);
 
+/*
+ * Returns the bounds that the join's conditions imply, or NULL. It may add vectors to the sides,
+ * whose outputs must be computed. See join_range.c.
+ */
+extern const BfJoinRange *bifang_join_range(const BifangJoin *j);
+/* Returns the expressions that such bounds may compute for the rows of one side. */
+extern List *bifang_join_range_exprs(const List *conditions, int side);
+
 /* Builds the fragment that computes these columns of a HashJoin. See join.c. */
 extern BifangFragment *bifang_build_join_node(BifangNode *n, Bitmapset *columns);
 

@@ -81,10 +81,11 @@ pairing_of(const BifangSubstitute *s)
 					  bifang_row_key_exprs(s->order));
 }
 
+/* The expressions by which a table of this side would be indexed. */
 static List *
 keys_of(const HashJoin *join, int side)
 {
-	List *keys = NIL;
+	List *keys = bifang_join_range_exprs(join->join.joinqual, side);
 
 	bifang_foreach (OpExpr, op, join->hashclauses)
 		keys = lappend(keys, list_nth(op->args, side));
@@ -182,11 +183,13 @@ bifang_build_join_node(BifangNode *n, Bitmapset *columns)
 	List *later = join->join.plan.qual;
 	BifangFragment *f;
 
-	if (bifang_has_subplan(j.conditions))
-	{
-		later = list_concat_copy(j.conditions, later);
-		j.conditions = NIL;
-	}
+	/* The conditions from the first subquery on are tested behind the join. */
+	for (int i = 0; i < list_length(j.conditions); i++)
+		if (bifang_has_subplan(list_nth(j.conditions, i)))
+		{
+			later = list_concat(list_copy_tail(j.conditions, i), later);
+			j.conditions = list_truncate(list_copy(j.conditions), i);
+		}
 	set_type(&j, join->join.jointype);
 	j.cache = n->cache;
 	j.top = s->top != NULL ? s : NULL;

@@ -304,54 +304,6 @@ set_top_keys(BifangJoin *j, BfJoining *how)
 	bifang_engine_allow_node(j->sides[0]->engine);
 }
 
-/* Ranges -------------------------------------------------------------------------------------- */
-
-static void
-add_bound(const BifangJoin *j, const OpExpr *op, BfJoinRange *range)
-{
-	const bool less = IsA(op, OpExpr) && (is_named(op, "<") || is_named(op, "<="));
-	const BifangField *fields[2];
-	Expr *operands[2];
-
-	if (!(less || (IsA(op, OpExpr) && (is_named(op, ">") || is_named(op, ">=")))) ||
-		!compares_sides(op, operands))
-		return;
-	for (int side = 0; side < 2; side++)
-		fields[side] = bifang_fragment_field(
-			j->sides[side],
-			bifang_fragment_resolve(j->sides[side], bifang_strip_relabel(operands[side])));
-	if (fields[0]->form.kind == BF_LANE_BYTES || fields[0]->form.kind != fields[1]->form.kind ||
-		fields[0]->form.scale != fields[1]->form.scale ||
-		!bifang_form_orders(&fields[0]->form, InvalidOid) ||
-		fields[0]->form.type != form_of(op, operands[0] != linitial(op->args)).type ||
-		(fields[0]->form.type != fields[1]->form.type &&
-		 !(bifang_is_integer(fields[0]->form.type) && bifang_is_integer(fields[1]->form.type))))
-		return;
-	if (less == (operands[j->build] == linitial(op->args)))
-	{
-		range->start = fields[j->build]->lane;
-		range->at_most = fields[!j->build]->lane;
-	}
-	else
-	{
-		range->reach = fields[j->build]->lane;
-		range->at_least = fields[!j->build]->lane;
-	}
-}
-
-static const BfJoinRange *
-range_of(const BifangJoin *j)
-{
-	BfJoinRange *range = palloc(sizeof *range);
-
-	*range = (BfJoinRange){.at_most = BF_JOIN_NO_LANE, .at_least = BF_JOIN_NO_LANE};
-	bifang_foreach (const OpExpr, condition, j->conditions)
-		add_bound(j, condition, range);
-	range->start = range->at_most == BF_JOIN_NO_LANE ? range->reach : range->start;
-	range->reach = range->at_least == BF_JOIN_NO_LANE ? range->start : range->reach;
-	return range->at_most == BF_JOIN_NO_LANE && range->at_least == BF_JOIN_NO_LANE ? NULL : range;
-}
-
 /* The join ------------------------------------------------------------------------------------ */
 
 /* A fragment with these columns of the sides. Sets the lanes that it takes, with room for a mark.
@@ -394,7 +346,7 @@ set_test(const BifangJoin *j, BfJoining *how)
 	how->test = bifang_evaluation(
 		tested, bifang_fragment_resolve(tested, bifang_over_join(j, j->conditions)), NIL,
 		&(List *){NIL});
-	how->range = j->top == NULL ? range_of(j) : NULL;
+	how->range = j->top == NULL ? bifang_join_range(j) : NULL;
 }
 
 /* Returns, by column of the side, NULL or the whole row that is put together behind the join. A
