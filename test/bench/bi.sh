@@ -8,6 +8,7 @@
 #   BI=ways   runs bi_ways.py, which compares cursors, prepared statements and sorted views with typed queries
 #   BI=cores  runs bi_cores.py, which gives each engine 16 threads
 #   BI=peers  runs bi_peers.py, whose peers have the rows in their own storage; with RELEASE=0.6 it times first runs beside that release
+#   BI=ranges runs bi_ranges.py, which compares joins on ranges with those of heap tables that have indexes
 . "$(dirname "$0")/../lib.sh"
 cd "$ROOT" || exit 2
 
