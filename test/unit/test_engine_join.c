@@ -447,7 +447,7 @@ TEST(engine_join_reverses_its_sides)
 
 /* Ranges -------------------------------------------------------------------------------------- */
 
-#define RANGE_ROWS 5000
+#define RANGE_ROWS 20000
 
 /* Rows of a start, a wide text and an end, in no order. Some intervals are far longer than others,
  * and some lack an end. */
@@ -460,8 +460,9 @@ add_intervals(TestTable *t, int32_t n, bool are_points, uint32_t text_bytes)
 		BfCell *row = test_row(t, i);
 
 		row[0].v.i = test_below(RANGE_ROWS);
-		row[2].v.i = row[0].v.i + (are_points ? 0 : test_below(test_one_in(1000) ? RANGE_ROWS : 4));
-		row[test_one_in(2) ? 0 : 2].is_null = test_one_in(3000);
+		row[2].v.i =
+			row[0].v.i + (are_points ? 0 : test_below(test_one_in(n / 3) ? RANGE_ROWS / 4 : 4));
+		row[test_one_in(2) ? 0 : 2].is_null = test_one_in(n / 2);
 	}
 }
 
@@ -476,12 +477,12 @@ TEST(engine_join_searches_ranges)
 		const Kind kind = (Kind) ((first + 4 * i) % NULL_AWARE);
 		TestTable *sides = TEST_NEW(TestTable, 2);
 		TestEngine *t = test_engine(i % 3 == 2 ? 1 : 3, i % 4 != 3);
-		const int points = test_below(3);
+		const int points = i % 3;
 		TestNode *node;
 		Join *j;
 
-		add_intervals(&sides[0], RANGE_ROWS / 4, points == 0, 1000);
-		add_intervals(&sides[1], RANGE_ROWS / 2, points == 1, 1000);
+		add_intervals(&sides[0], 300, points == 0, 4000);
+		add_intervals(&sides[1], RANGE_ROWS, points == 1, 1);
 		j = plain_join(&sides[0], &sides[1], kind);
 		j->how.n_keys = 0;
 		j->how.build_rows_max = 0;
@@ -492,7 +493,6 @@ TEST(engine_join_searches_ranges)
 				(BfJoinOperand){k % 2 * 2, test_one_in(3) ? BF_JOIN_EVERY_NULL : BF_JOIN_NO_LANE};
 		set_test(j);
 		node = join_node(j, test_source(&sides[0]), test_source(&sides[1]), INT64_MAX);
-		((TestSource *) node->inputs[1]->how)->task_rows = 50;
 		if (test_build(t, node) != BF_OK || test_read(node, test_one_in(2)) != BF_OK)
 			test_fail(__FILE__, __LINE__, "kind %d: %s", (int) kind, test_err.text);
 		/* A piece of one row has no index. */

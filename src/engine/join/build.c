@@ -277,7 +277,9 @@ start(BfOperator *op, BfError *err)
 		return BF_OK;
 	BF_TRY(bfi_join_filters_new(op->arena, b->table, op->parent, &b->filters, err));
 	b->n_filters = b->how->n_keys;
-	return BF_OK;
+	return b->how->range != NULL
+			   ? bfi_range_filters_add_gaps(op->arena, &b->extremes, b->table, err)
+			   : BF_OK;
 }
 
 static void

@@ -5,19 +5,26 @@
 
 #include "base/minmax.h"
 
+/* A filter knows the gaps that take at least this part of its range. */
+#define GAPS_MAX 256
+
 /* The table ----------------------------------------------------------------------------------- */
+
+/* True if the row has NULL, and that is no unknown value. */
+static inline bool
+lacks_value(const BfJoinTable *t, BfJoinOperand x, uint32_t row)
+{
+	const BfColumn *list = t->columns->list;
+
+	return !bf_column_valid(&list[x.lane], row) && x.unknown != BF_JOIN_EVERY_NULL &&
+		   (x.unknown == BF_JOIN_NO_LANE || !bf_column_valid(&list[x.unknown], row));
+}
 
 static void
 drop_nulls(const BfJoinTable *t, BfJoinOperand x, uint32_t *heads)
 {
-	const BfColumn *list = t->columns->list;
-
-	if (x.lane == BF_JOIN_NO_LANE || x.unknown == BF_JOIN_EVERY_NULL ||
-		(list[x.lane].valid.len == 0 && !bf_column_is_absent(&list[x.lane])))
-		return;
-	for (uint32_t row = 1; row < t->columns->n; row++)
-		if (!bf_column_valid(&list[x.lane], row) &&
-			(x.unknown == BF_JOIN_NO_LANE || !bf_column_valid(&list[x.unknown], row)))
+	for (uint32_t row = 1; x.lane != BF_JOIN_NO_LANE && row < t->columns->n; row++)
+		if (lacks_value(t, x, row))
 			heads[row] = 0;
 }
 
@@ -214,4 +221,58 @@ bfi_range_filters_widen(BfiRangeFilters *f, const BfJoinRange *range, const BfCh
 		widen(&f->upper.low, c, range->upper.build, 0);
 	if (f->lower.maker != NULL || shares_filter(f, range))
 		widen(f->lower.maker != NULL ? &f->lower.high : &f->upper.high, c, range->lower.build, -1);
+}
+
+static int64_t
+value_of(const BfJoinTable *t, BfJoinOperand x, uint32_t row, int64_t if_unknown)
+{
+	const BfColumn *c = &t->columns->list[x.lane];
+
+	return bf_column_valid(c, row) ? bf_column_words(c)[row] : if_unknown;
+}
+
+/* The range is cut into cells. Each has the first start and the last end of the intervals that
+ * start in it, so a gap of a cell's width lies between two cells. */
+BfStatus
+bfi_range_filters_add_gaps(BfArena *a, BfiRangeFilters *f, const BfJoinTable *t, BfError *err)
+{
+	const BfJoinRange *range = t->how->range;
+	const int64_t low = f->upper.low;
+	const int64_t high = f->upper.high;
+	int64_t reach = low;
+	int64_t starts[GAPS_MAX];
+	int64_t ends[GAPS_MAX];
+	BfFilterGap *gaps;
+	uint64_t width;
+
+	if (!shares_filter(f, range) || low >= high)
+		return BF_OK;
+	width = ((uint64_t) high - (uint64_t) low) / GAPS_MAX + 1;
+	for (int i = 0; i < GAPS_MAX; i++)
+	{
+		starts[i] = INT64_MAX;
+		ends[i] = INT64_MIN;
+	}
+	for (uint32_t row = 1; row < t->columns->n; row++)
+	{
+		const int64_t start = value_of(t, range->upper.build, row, INT64_MIN);
+		const int64_t end = value_of(t, range->lower.build, row, INT64_MAX);
+		const uint64_t cell = ((uint64_t) start - (uint64_t) low) / width;
+
+		if (start > end || lacks_value(t, range->upper.build, row) ||
+			lacks_value(t, range->lower.build, row))
+			continue;
+		starts[cell] = BF_MIN(starts[cell], start);
+		ends[cell] = BF_MAX(ends[cell], end);
+	}
+	BF_NEW_RAW(a, gaps, GAPS_MAX, err);
+	f->upper.gaps = gaps;
+	for (int i = 0; i < GAPS_MAX; i++)
+	{
+		if (starts[i] <= ends[i] && starts[i] > reach &&
+			(uint64_t) starts[i] - (uint64_t) reach > width)
+			gaps[f->upper.n_gaps++] = (BfFilterGap){reach, starts[i]};
+		reach = BF_MAX(reach, ends[i]);
+	}
+	return BF_OK;
 }

@@ -79,6 +79,9 @@ extern void bfi_range_filters_init(BfiRangeFilters *f, const BfJoinRange *range,
 								   const BfOperator *maker);
 /* Lets the probe rows pass that may match a row of the chunk. Any thread may call it. */
 extern void bfi_range_filters_widen(BfiRangeFilters *f, const BfJoinRange *range, const BfChunk *c);
+/* Adds the wide gaps between the intervals of a table, if the probe side has points. */
+extern BfStatus bfi_range_filters_add_gaps(BfArena *a, BfiRangeFilters *f, const BfJoinTable *t,
+										   BfError *err) BF_MUST_CHECK;
 
 /* ---- a partition that is far larger than its table (sweep.c) ---- */
 

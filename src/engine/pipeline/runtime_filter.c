@@ -27,6 +27,25 @@ narrow_to_range(const BfRuntimeFilter *f, const BfLane *lane, BfChunk *chunk)
 						  (~bf_lane_valid(lane, w) & nulls);
 }
 
+/* The range has dropped the NULLs. */
+static void
+drop_gaps(const BfRuntimeFilter *f, const BfLane *lane, BfChunk *chunk)
+{
+	uint64_t inside[BF_VALIDITY_WORDS];
+	int64_t low;
+	int64_t high;
+
+	bf_kernels()->bounds(lane->data.ints, chunk->n, &low, &high);
+	for (const BfFilterGap *gap = f->gaps; gap < f->gaps + f->n_gaps; gap++)
+	{
+		if (gap->before <= low || gap->after >= high)
+			continue;
+		bf_kernels()->between64(lane->data.ints, chunk->n, gap->after + 1, gap->before - 1, inside);
+		for (int32_t w = 0; w < bf_lane_words(chunk->n); w++)
+			chunk->rows[w] &= ~inside[w];
+	}
+}
+
 void
 bf_runtime_filter_narrow(const BfRuntimeFilter *f, const BfLane *lane, BfFilterSelectivity *trial,
 						 BfChunk *chunk)
@@ -39,6 +58,8 @@ bf_runtime_filter_narrow(const BfRuntimeFilter *f, const BfLane *lane, BfFilterS
 		bf_key_set_narrow(&f->set, lane, chunk->n, chunk->rows);
 	else if (lane->kind == BF_LANE_INT)
 		narrow_to_range(f, lane, chunk);
+	if (f->n_gaps > 0)
+		drop_gaps(f, lane, chunk);
 	if (f->hashes.words != NULL)
 	{
 		int64_t hashes[BF_BATCH_ROWS];
@@ -62,6 +83,8 @@ bf_runtime_filter_digest(const BfRuntimeFilter *f, uint64_t seed)
 
 	if (f->values != NULL)
 		hash = bf_hash(hash, f->values, (size_t) f->n_values * sizeof *f->values);
+	if (f->n_gaps > 0)
+		hash = bf_hash(hash, f->gaps, (size_t) f->n_gaps * sizeof *f->gaps);
 	if (f->set.bits != NULL)
 		hash = bf_hash(hash, f->set.bits, bf_key_set_words(&f->set) * sizeof *f->set.bits);
 	if (f->hashes.words != NULL)

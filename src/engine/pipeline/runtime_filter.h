@@ -18,6 +18,13 @@
 /* Most runtime filters that one operator applies; further filters are ignored. */
 #define BF_FILTERS_MAX 16
 
+/* The values strictly between two others. */
+typedef struct BfFilterGap
+{
+	int64_t after;
+	int64_t before;
+} BfFilterGap;
+
 typedef struct BfRuntimeFilter
 {
 	const struct BfOperator *maker;
@@ -30,6 +37,8 @@ typedef struct BfRuntimeFilter
 	/* Only a join's filter uses the following members. */
 	const int64_t *values; /* the list of the join's keys, if they are few; else NULL */
 	int32_t n_values;
+	const BfFilterGap *gaps; /* values between a range join's intervals, which do not pass */
+	int32_t n_gaps;
 	BfIntKeySet set;	 /* bitmap of the join's INT keys; without bits, only the range is tested */
 	BfHashFilter hashes; /* Bloom filter of the join's keys, for a BYTES column */
 } BfRuntimeFilter;

@@ -4,6 +4,7 @@
 #include "pg/scan/read/unit.h"
 
 #include "engine/compute/numeric.h"
+#include "engine/pipeline/runtime_filter.h"
 #include "pg/scan/read/internal.h"
 #include "pg/server/error.h"
 #include "pg/server/lists.h"
@@ -13,7 +14,7 @@
 
 /* Returns NULL if the lake's column cannot have one of the values. The extremes of 64 bits are no
  * bounds: they stand for larger numerics, or for the open end of a range. */
-static const BfPred *
+static BfPred *
 comparison(BfPredMaker *m, BfPredKind kind, const BifangScanKeys *keys, const BifangPushColumn *c,
 		   const int64 *values, int32 n)
 {
@@ -31,6 +32,25 @@ comparison(BfPredMaker *m, BfPredKind kind, const BifangScanKeys *keys, const Bi
 	}
 	pfree(stored);
 	return p;
+}
+
+/* The gaps only prune. They are halved, since a predicate's depth is limited. */
+static const BfPred *
+outside_gaps(BfPredMaker *m, const BifangScanKeys *keys, const BifangPushColumn *c,
+			 const BfFilterGap *gaps, int32 n)
+{
+	BfPred *below;
+	BfPred *above;
+
+	if (n > 1)
+		return bf_pred_pair(m, BF_PRED_AND, outside_gaps(m, keys, c, gaps, n / 2),
+							outside_gaps(m, keys, c, gaps + n / 2, n - n / 2));
+	below = comparison(m, BF_PRED_LE, keys, c, &gaps->after, 1);
+	above = comparison(m, BF_PRED_GE, keys, c, &gaps->before, 1);
+	if (below == NULL || above == NULL)
+		return NULL;
+	below->only_prunes = above->only_prunes = true;
+	return bf_pred_pair(m, BF_PRED_OR, below, above);
 }
 
 const BfPred *
@@ -57,6 +77,8 @@ bifang_scan_pred(BifangScan *s, BfArena *a)
 								bf_pred_pair(&m, BF_PRED_AND,
 											 comparison(&m, BF_PRED_GE, k, &c, &k->low, 1),
 											 comparison(&m, BF_PRED_LE, k, &c, &k->high, 1)));
+		if (k->n_gaps > 0)
+			pred = bf_pred_pair(&m, BF_PRED_AND, pred, outside_gaps(&m, k, &c, k->gaps, k->n_gaps));
 	}
 	BIFANG_CHECK(m.status, &err);
 	return pred;

@@ -43,6 +43,9 @@ typedef struct BifangScanKeys
 	int64 high;
 	const int64 *values; /* borrowed; NULL: there are many */
 	int32 n_values;
+	const struct BfFilterGap
+		*gaps; /* borrowed: values between `low` and `high` that are not wanted */
+	int32 n_gaps;
 } BifangScanKeys;
 
 /* What rows must be like. As long as the values of its parameters stay. */

@@ -72,8 +72,8 @@ take_keys(Supply *s, const BfLaneFilter *f)
 	BifangScanKeys *keys = palloc(sizeof *keys);
 
 	*keys = (BifangScanKeys){
-		s->columns[f->lane]->attnum, s->fields[f->lane]->form, f->filter->low, f->filter->high,
-		f->filter->values,			 f->filter->n_values};
+		s->columns[f->lane]->attnum, s->fields[f->lane]->form, f->filter->low,	f->filter->high,
+		f->filter->values,			 f->filter->n_values,	   f->filter->gaps, f->filter->n_gaps};
 	s->scan->pred.keys = lappend(s->scan->pred.keys, keys);
 }
 
