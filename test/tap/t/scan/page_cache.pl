@@ -59,7 +59,7 @@ overwrite("$folder/bytes.parquet", index(slurp_file("$folder/bytes.parquet"), 'W
 utime 1e9, 1e9, glob "$folder/*";
 my $texts = q{SELECT sum(length(s)), max(right(left(s, 3), 1) COLLATE "C"), count(*) FILTER (WHERE s LIKE '_a%'), sum(strpos(s, 'f')) FROM texts WHERE g % 3 > 0;} x 3;
 is(sql($texts), sql($texts =~ s/texts/heap/gr), 'characters are counted alike');
-for my $case ([ short => 'too.long' ], [ bytes => 'invalid.byte' ])
+for my $case ([ short => 'too.long' ], [ bytes => 'not.valid.UTF-8' ])
 {
 	my $errors = ($node->psql('postgres', "SELECT max(s) FROM $case->[0];" x 4, on_error_stop => 0))[2];
 	is(scalar(() = $errors =~ /ERROR:.*$case->[1]/gx), 4, "each run finds what is wrong with the table $case->[0]");
