@@ -106,6 +106,18 @@ SELECT try('SELECT r.id, e.id FROM r JOIN e ON ts BETWEEN since AND since + inte
 SELECT plan_lines($$SELECT count(*) FROM generate_series(timestamptz '2026-03-25', '2026-03-26', '5 min') d
 	LEFT JOIN e ON ts >= d AND ts < d + interval '5 min'$$, true, 'Foreign Scan');
 
+-- So do the gaps between them.
+SELECT plan_lines($$SELECT count(*) FROM generate_series(timestamptz '2026-03-21', '2026-04-01', '5 days') d
+	JOIN e ON ts >= d AND ts < d + interval '5 min'$$, true, 'Foreign Scan');
+
+-- A range joins two tables before a cross product does.
+SELECT plan_lines($$SELECT count(*) FROM e JOIN r a ON ts >= a.since AND ts < a.until JOIN r b ON price >= b.low AND price < b.low + 1
+	JOIN generate_series(1, 20) k ON k.k = e.k$$, false, 'Loop|Join\)|Filter|Cond');
+-- Loops stay for a few ranges in an index, and for a join that vectors would refuse.
+CREATE INDEX ON rrange_heap.e (id);
+SELECT plan_lines('SELECT sum(h.f) FROM e JOIN rrange_heap.e h ON h.id BETWEEN e.id AND e.id + 2 WHERE e.id < 10', false, 'Loop|Join\)');
+SELECT plan_lines('SELECT count(*) FROM r WHERE EXISTS (SELECT FROM e WHERE e.id BETWEEN r.id AND r.id + 2 AND e.k / r.id = 1)', false, 'Loop|Join');
+
 -- Both sides outgrow the memory, with threads.
 CREATE FOREIGN TABLE wide (id int, pad text) SERVER rrange;
 INSERT INTO wide SELECT id * 7919 % 20000, repeat(md5(id::text), 8) FROM e;

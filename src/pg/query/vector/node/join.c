@@ -92,14 +92,11 @@ keys_of(const HashJoin *join, int side)
 	return keys;
 }
 
-/* The executor stops at a row's first match, and vectors test all of its pairs. */
-static bool
-may_fail_behind_match(const HashJoin *join)
+bool
+bifang_may_fail_behind_match(JoinType type, List *conditions)
 {
-	const JoinType type = join->join.jointype;
-
 	return (hidden_side(type) != 0 || type == JOIN_ANTI || bifang_is_right_anti(type)) &&
-		   bifang_wants_guard((Node *) join->join.joinqual, NULL);
+		   bifang_wants_guard((Node *) conditions, NULL);
 }
 
 static const char *
@@ -115,7 +112,7 @@ accept_node(BifangSubstitute *s)
 
 	if (!bifang_vector_joins || !(s->place.on_vectors || bifang_vector_join_rows))
 		return "a setting has switched it off";
-	if (may_fail_behind_match(join))
+	if (bifang_may_fail_behind_match(join->join.jointype, join->join.joinqual))
 		return "a condition might fail for rows behind the first match";
 	if (s->top == NULL && join->join.jointype == JOIN_LEFT && bifang_keeps_input_order(s) &&
 		(!join->join.inner_unique || join->join.joinqual != NIL))

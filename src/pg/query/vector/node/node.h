@@ -245,4 +245,10 @@ extern const BifangNodeKind bifang_top_join_kind;
 /* True if the aggregate can be computed on vectors. See calls.c. */
 extern bool bifang_aggregate_is_supported(Aggref *a);
 
+/*
+ * True if vectors must leave a join to the executor, which stops at a row's first match, whereas
+ * they test further pairs. See join.c.
+ */
+extern bool bifang_may_fail_behind_match(JoinType type, List *conditions);
+
 #endif

@@ -25,6 +25,12 @@ extern bool bifang_rel_reads_ours(PlannerInfo *root, const RelOptInfo *rel);
 extern bool bifang_plans_joins(const PlannerInfo *root);
 /* Makes a hash clause of an equality that holds for all pairs. See joins.c. */
 extern RestrictInfo *bifang_true_hash_clause(Expr *equality);
+/*
+ * If two conditions bound one expression from below and from above, by the same other relations,
+ * sets the relations of the expression and those of its bounds. See joins.c.
+ */
+extern bool bifang_make_range(const RestrictInfo *from, const RestrictInfo *to, Relids *points,
+							  Relids *intervals);
 
 /* Keeps a base relation, and so all joins with it, out of parallel workers. See scans.c. */
 extern void bifang_forbid_workers(RelOptInfo *rel);

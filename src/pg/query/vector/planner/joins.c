@@ -12,6 +12,8 @@
 #include "optimizer/cost.h"
 #include "optimizer/optimizer.h"
 #include "optimizer/pathnode.h"
+#include "optimizer/restrictinfo.h"
+#include "utils/fmgroids.h"
 #include "utils/guc.h"
 #include "utils/lsyscache.h"
 
@@ -29,6 +31,8 @@
 #define ROWS_FACTOR 30.0
 /* The cost of a pair that is tested, in units of cpu_operator_cost. */
 #define PAIR_COST 0.25
+/* The cost of finding the start of a range in a heap table's index. */
+#define DESCENT_COST 0.5
 
 /* A join with the side first that keeps its rows. */
 typedef struct Sides
@@ -112,6 +116,63 @@ always_true(void)
 {
 	return bifang_true_hash_clause(
 		bifang_operation("=", bifang_number(INT8OID, 0), bifang_number(INT8OID, 0)));
+}
+
+/* Returns the position of the lesser operand of an inequality between relations; else -1. */
+static int
+lesser_of(const RestrictInfo *r)
+{
+	const Oid estimate = r->can_join ? get_oprrest(((const OpExpr *) r->clause)->opno) : InvalidOid;
+
+	return estimate == F_SCALARLTSEL || estimate == F_SCALARLESEL	? 0
+		   : estimate == F_SCALARGTSEL || estimate == F_SCALARGESEL ? 1
+																	: -1;
+}
+
+static Relids
+relids_of(const RestrictInfo *r, int operand)
+{
+	return operand == 0 ? r->left_relids : r->right_relids;
+}
+
+bool
+bifang_make_range(const RestrictInfo *from, const RestrictInfo *to, Relids *points,
+				  Relids *intervals)
+{
+	const int low = lesser_of(from);
+	const int point = low < 0 ? -1 : lesser_of(to);
+
+	if (point < 0 || !equal(list_nth(((const OpExpr *) from->clause)->args, !low),
+							list_nth(((const OpExpr *) to->clause)->args, point)))
+		return false;
+	*points = relids_of(to, point);
+	*intervals = relids_of(from, low);
+	return bms_equal(*intervals, relids_of(to, !point));
+}
+
+static bool
+looks_up_range(const Path *path)
+{
+	const Path *scan =
+		IsA(path, BitmapHeapPath) ? ((const BitmapHeapPath *) path)->bitmapqual : path;
+	const List *clauses = IsA(scan, IndexPath) ? ((const IndexPath *) scan)->indexclauses : NIL;
+	Relids points;
+	Relids intervals;
+
+	bifang_foreach (const IndexClause, from, clauses)
+		bifang_foreach (const IndexClause, to, clauses)
+			if (bifang_make_range(from->rinfo, to->rinfo, &points, &intervals) &&
+				bms_equal(points, path->parent->relids))
+				return true;
+	return false;
+}
+
+/* Without an equality, only vectors can do better than a loop. */
+static bool
+needs_loop(JoinType type, List *restrictions)
+{
+	return type == JOIN_FULL || !has_vectors() ||
+		   bifang_may_fail_behind_match(type, extract_actual_clauses(restrictions, false));
 }
 
 static Path *
@@ -209,6 +270,40 @@ is_plain(const RelOptInfo *rel)
 	return rel->lateral_relids == NULL && rel->cheapest_total_path->param_info == NULL;
 }
 
+static Path *
+loop_path(PlannerInfo *root, RelOptInfo *join, const Sides *s, Path *inner,
+		  JoinPathExtraData *extra)
+{
+	Path *outer = s->outer->cheapest_total_path;
+	JoinCostWorkspace costs;
+
+	bifang_initial_cost_nestloop(root, &costs, s->type, outer, inner, extra);
+	return (Path *) create_nestloop_path(root, join, s->type, &costs, extra, outer, inner,
+										 extra->restrictlist, NIL, NULL);
+}
+
+/* The planner expects a ninth of a heap table in each range. For wide ranges an index is only a few
+ * times slower than vectors, but for a few narrow ones the table's scan is slower by any factor. */
+static void
+add_range_loop(PlannerInfo *root, RelOptInfo *join, const Sides *s, JoinPathExtraData *extra)
+{
+	const Cost descents = s->outer->rows * DESCENT_COST;
+
+	if (!enable_nestloop || descents * ROWS_FACTOR >= s->inner->cheapest_total_path->total_cost ||
+		(s->type != JOIN_INNER && s->type != JOIN_LEFT && s->type != JOIN_SEMI &&
+		 s->type != JOIN_ANTI))
+		return;
+	bifang_foreach (Path, inner, s->inner->pathlist)
+		if (bms_is_subset(PATH_REQ_OUTER(inner), s->outer->relids) && looks_up_range(inner))
+		{
+			Path *loop = loop_path(root, join, s, inner, extra);
+
+			loop->total_cost = s->outer->cheapest_total_path->total_cost + descents;
+			loop->startup_cost = Min(loop->startup_cost, loop->total_cost);
+			add_path(join, loop);
+		}
+}
+
 /* The loop of a top join (subquery/subquery.h) reads its inner side once. The Append, which the
  * finished plan lacks, keeps results out of the loop that would leave it to the executor. */
 static void
@@ -217,7 +312,6 @@ add_top_join(PlannerInfo *root, RelOptInfo *join, const Sides *s, JoinPathExtraD
 	const Query *top = s->inner->subroot != NULL ? s->inner->subroot->parse : NULL;
 	Path *outer = s->outer->cheapest_total_path;
 	Path *inner = s->inner->cheapest_total_path;
-	JoinCostWorkspace costs;
 	Path *loop;
 
 	if (top == NULL || !bifang_entry_has_candidates(linitial(top->rtable)) ||
@@ -225,9 +319,7 @@ add_top_join(PlannerInfo *root, RelOptInfo *join, const Sides *s, JoinPathExtraD
 		!is_plain(s->outer) || !bms_is_subset(PATH_REQ_OUTER(inner), s->outer->relids))
 		return;
 	join->pathlist = without_risks(root, join->pathlist, 0, true);
-	bifang_initial_cost_nestloop(root, &costs, s->type, outer, inner, extra);
-	loop = (Path *) create_nestloop_path(root, join, s->type, &costs, extra, outer, inner,
-										 extra->restrictlist, NIL, NULL);
+	loop = loop_path(root, join, s, inner, extra);
 	loop->startup_cost = Max(outer->total_cost + inner->total_cost, BIFANG_VECTOR_COST_MIN);
 	loop->total_cost = loop->startup_cost + loop->rows * BF_PROBE_ROW_COST * cpu_operator_cost;
 	add_path(join, (Path *) bifang_append_path(root, join, list_make1(loop)));
@@ -252,10 +344,12 @@ bifang_add_join_paths(PlannerInfo *root, RelOptInfo *join, RelOptInfo *outer, Re
 	clauses = hash_clauses(join, &s, extra->restrictlist, &can_merge);
 	if (can_merge && enable_nestloop && enable_mergejoin)
 		merge_instead(root, join, &(Sides){outer, inner, type}, extra);
-	if (can_merge || (clauses == NIL && (s.type == JOIN_FULL || !has_vectors())))
+	if (can_merge || (clauses == NIL && needs_loop(s.type, extra->restrictlist)))
 		return;
+	if (clauses == NIL)
+		add_range_loop(root, join, &(Sides){outer, inner, type}, extra);
 	hashed = hash_path(join, &s, extra->restrictlist, clauses);
-	/* Without an equality it tests all pairs, which any look-up may beat. */
+	/* Without an equality it may test all pairs, which any look-up may beat. */
 	rival = clauses != NIL ? hashed->total_cost : DBL_MAX;
 	join->pathlist = without_risks(root, join->pathlist, rival, !has_vectors());
 	join->partial_pathlist = without_risks(root, join->partial_pathlist, rival, true);

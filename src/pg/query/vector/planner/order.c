@@ -94,6 +94,43 @@ add_clause(Graph *g, const RestrictInfo *r)
 	add_key(g, e, get_rightop(r->clause), r->right_relids);
 }
 
+/* A range counts as an equality with a unique key, as if its intervals did not overlap. */
+static bool
+add_range(Graph *g, const RestrictInfo *from, const RestrictInfo *to)
+{
+	Relids sides[2];
+	BfJoinEquality *e;
+
+	if (!bifang_make_range(from, to, &sides[0], &sides[1]) || rels_of(g, sides[0]) == 0 ||
+		rels_of(g, sides[1]) == 0)
+		return false;
+	e = new_equality(g, 2);
+	for (; e->n < 2; e->n++)
+	{
+		const BfRelSet rels = rels_of(g, sides[e->n]);
+		const RelOptInfo *rel = list_nth(g->rels, pg_rightmost_one_pos64(rels));
+		const double tuples = Max(rel->tuples, rel->rows);
+
+		e->keys[e->n] = (BfJoinKey){rels, e->n == 0 ? 0 : tuples, rel->rows, tuples};
+		e->all |= rels;
+	}
+	return true;
+}
+
+/* Returns the conditions that are no part of a range. */
+static List *
+add_ranges(Graph *g, const List *clauses)
+{
+	List *rest = list_copy(clauses);
+
+	bifang_foreach (RestrictInfo, from, clauses)
+		bifang_foreach (RestrictInfo, to, clauses)
+			if (from->can_join && to->can_join && list_member_ptr(rest, from) &&
+				list_member_ptr(rest, to) && add_range(g, from, to))
+				rest = list_delete_ptr(list_delete_ptr(rest, from), to);
+	return rest;
+}
+
 /* A join that lies within one relation, or reaches beyond all, has no say in the order. */
 static void
 add_special(Graph *g, const SpecialJoinInfo *info)
@@ -126,6 +163,7 @@ describe(Graph *g)
 	core->specials = palloc(list_length(g->root->join_info_list) * sizeof(BfSpecialJoin));
 	bifang_foreach (EquivalenceClass, class, g->root->eq_classes)
 		add_class(g, class);
+	clauses = add_ranges(g, clauses);
 	bifang_foreach (RestrictInfo, clause, clauses)
 		add_clause(g, clause);
 	bifang_foreach (SpecialJoinInfo, join, g->root->join_info_list)
