@@ -460,6 +460,7 @@ add_intervals(TestTable *t, int32_t n, bool are_points, uint32_t text_bytes)
 		BfCell *row = test_row(t, i);
 
 		row[0].v.i = test_below(RANGE_ROWS);
+		row[1].v.view.len -= (uint32_t) i % text_bytes;
 		row[2].v.i =
 			row[0].v.i + (are_points ? 0 : test_below(test_one_in(n / 3) ? RANGE_ROWS / 4 : 4));
 		row[test_one_in(2) ? 0 : 2].is_null = test_one_in(n / 2);
