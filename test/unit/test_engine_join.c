@@ -488,7 +488,8 @@ TEST(engine_join_searches_ranges)
 		j->how.n_keys = 0;
 		j->how.build_rows_max = 0;
 		j->tested_kind = BF_LANE_INT;
-		j->halves[0] = j->halves[1] = true;
+		j->halves[0] = kind <= FULL || !test_one_in(3);
+		j->halves[1] = kind <= FULL || !j->halves[0] || test_one_in(2);
 		for (int k = 0; k < OPERANDS; k++)
 			j->operands[k] =
 				(BfJoinOperand){k % 2 * 2, test_one_in(3) ? BF_JOIN_EVERY_NULL : BF_JOIN_NO_LANE};

@@ -249,6 +249,14 @@ probe_next_chunk(BfiPartJoiner *j, BfError *err)
 		BF_TRY(bf_buffer_grow(j->matched, (number + 1) * MATCHED_BYTES, err));
 		pass.matched = (uint64_t *) (void *) (j->matched->data + number * MATCHED_BYTES);
 	}
+	/* Where one match settles a row, no later pass needs a block whose rows all have one. */
+	if (j->sweep != NULL && pass.matched != NULL && !j->how->pairs &&
+		j->how->build_rows == BF_JOIN_NONE &&
+		bf_validity_count(pass.matched, j->chunk.n) == j->chunk.n)
+	{
+		bfi_sweep_finish(j->sweep, number);
+		pass.is_last = true;
+	}
 	return bfi_prober_begin(j->prober, j->table, &j->chunk, pass, err);
 }
 

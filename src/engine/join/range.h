@@ -104,5 +104,7 @@ extern BfStatus bfi_sweep_read_build(BfiSweep *s, BfChunk *out, BfError *err) BF
  */
 extern BfStatus bfi_sweep_read_probe(BfiSweep *s, const BfJoinTable *t, BfChunk *out,
 									 size_t *number, bool *is_last, BfError *err) BF_MUST_CHECK;
+/* Leaves a block out of all later passes. */
+extern void bfi_sweep_finish(BfiSweep *s, size_t number);
 
 #endif

@@ -133,3 +133,9 @@ bfi_sweep_read_probe(BfiSweep *s, const BfJoinTable *t, BfChunk *out, size_t *nu
 	s->block = place.has_beyond && !reads_all ? end : s->block + 1;
 	return BF_OK;
 }
+
+void
+bfi_sweep_finish(BfiSweep *s, size_t number)
+{
+	s->finished[number] = true;
+}
