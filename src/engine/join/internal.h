@@ -8,7 +8,7 @@
 #ifndef BF_ENGINE_JOIN_INTERNAL_H
 #define BF_ENGINE_JOIN_INTERNAL_H
 
-#include "engine/join/range.h"
+#include "engine/join/range_internal.h"
 #include "engine/join/table.h"
 #include "engine/spill/parts.h"
 

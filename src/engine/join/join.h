@@ -67,8 +67,8 @@ typedef struct BfJoinBound
 } BfJoinBound;
 
 /*
- * The bounds of a range join, which sorts each key's rows and searches them (range.h). Either side
- * or both may have the intervals. The extremes of the build side filter the probe side.
+ * The bounds of a range join, which sorts each key's rows and searches them (range_internal.h).
+ * Either side or both may have the intervals. The extremes of the build side filter the probe side.
  */
 typedef struct BfJoinRange
 {

@@ -1,7 +1,7 @@
 /*
- * engine/join/range.c: searches the table of a range join; see range.h.
+ * engine/join/range.c: searches the table of a range join; see range_internal.h.
  */
-#include "engine/join/range.h"
+#include "engine/join/range_internal.h"
 
 #include "base/minmax.h"
 

@@ -1,13 +1,13 @@
 /*
  * engine/join/sweep.c: sorts a range join's partition, so that a pass reads little of its probe
- * side; see range.h.
+ * side; see range_internal.h.
  *
  * The build side is sorted in the table's order, and the probe side by its lower bound. A pass
  * ends with the first block that has a row beyond the piece, since all later rows are beyond it
  * too. A block whose upper bounds end before the piece does is finished, since later pieces start
  * later.
  */
-#include "engine/join/range.h"
+#include "engine/join/range_internal.h"
 #include "engine/pipeline/engine.h"
 #include "engine/sort/sorter.h"
 #include "engine/spill/tape.h"

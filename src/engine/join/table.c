@@ -5,7 +5,7 @@
 
 #include "base/minmax.h"
 #include "engine/compute/hash.h"
-#include "engine/join/range.h"
+#include "engine/join/range_internal.h"
 #include "engine/join/top_internal.h"
 #include "engine/pipeline/each.h"
 #include "kernels/kernels.h"

@@ -1,13 +1,13 @@
 /*
- * engine/join/range.h: private declarations of the range join (BfJoinRange in join.h).
+ * engine/join/range_internal.h: private declarations of the range join (BfJoinRange in join.h).
  *
  * Each key's rows are sorted by the column of the upper bound. A probe row's upper bound then
  * admits the first rows of its key, and the ranks of the lower bound (ranks.h) find those of them
  * that reach far enough. A search takes logarithmic time for each candidate, whether the table has
  * points or intervals of any lengths. A join with only a lower bound sorts by that one's column.
  */
-#ifndef BF_ENGINE_JOIN_RANGE_H
-#define BF_ENGINE_JOIN_RANGE_H
+#ifndef BF_ENGINE_JOIN_RANGE_INTERNAL_H
+#define BF_ENGINE_JOIN_RANGE_INTERNAL_H
 
 #include "engine/join/ranks.h"
 #include "engine/sort/order.h"
