@@ -9,6 +9,7 @@
 #   BI=cores  runs bi_cores.py, which gives each engine 16 threads
 #   BI=peers  runs bi_peers.py, whose peers have the rows in their own storage; with RELEASE=0.6 it times first runs beside that release
 #   BI=ranges runs bi_ranges.py, which compares joins on ranges with those of heap tables that have indexes
+#   BI=transfers runs bi_transfers.py, which loads CSV, reads JSON Lines, and exports Parquet and CSV
 . "$(dirname "$0")/../lib.sh"
 cd "$ROOT" || exit 2
 
