@@ -14,6 +14,7 @@
 #include "pg/ddl/tables/probe.h"
 #include "pg/ddl/tables/restore.h"
 #include "pg/dml/change/statements.h"
+#include "pg/dml/load/csv.h"
 #include "pg/dml/writes.h"
 #include "pg/ingest/hooks.h"
 #include "pg/maintain/lag.h"
@@ -186,6 +187,7 @@ void
 bifangBeginForeignInsert(ModifyTableState *mtstate, ResultRelInfo *rri)
 {
 	begin_insert(mtstate, rri, NIL);
+	bifang_csv_load_rows(mtstate, rri);
 }
 
 void

@@ -694,6 +694,13 @@ typedef Instrumentation BifangInstrumentation;
 /* WCO_VIEW_CONFLICT_CHECK came with minor releases, so the server may be newer than its headers. */
 #define BIFANG_WCO_VIEW_CONFLICT ((WCOKind) (WCO_RLS_MERGE_DELETE_CHECK + 1))
 
+/* Has the server received bytes from the client that it has not read? Needs libpq/libpq.h. */
+#if PG_VERSION_NUM >= 170000
+#define bifang_client_has_buffered_data() (pq_buffer_remaining_data() > 0)
+#else
+#define bifang_client_has_buffered_data() pq_buffer_has_data()
+#endif
+
 #define BIFANG_HAS_PARALLEL_SUBTRANSACTIONS (PG_VERSION_NUM >= 170000)
 
 #endif

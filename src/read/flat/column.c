@@ -8,12 +8,10 @@
 #include "read/flat/internal.h"
 
 #include "base/ascii.h"
-#include "base/civil.h"
+#include "read/flat/plain.h"
 
 #define SEPARATOR_HINT \
 	"Set option \"decimal_separator\" of the column or of the table to '.' or ','."
-#define DIGITS_MAX 18
-#define MICROS INT64_C(1000000)
 
 static const BfValueSource json_source = {.encoding.format = BF_VALUES_JSON, .is_literal = true};
 
@@ -549,157 +547,48 @@ respell_part(BfiFlatColumn *c, BfFlatContent content, BfView *text, BfError *err
 	return content == BF_FLAT_MONEY ? respell_money(c, text, err) : respell_dates(c, text, err);
 }
 
-/* Each quotient of two numbers that the type holds exactly is rounded correctly. */
-static inline bool
-store_number(const BfField *f, BfVector *v, int32_t row, int64_t n, int32_t decimals)
-{
-	static const int64_t tens[DIGITS_MAX + 1] = {1,
-												 10,
-												 100,
-												 1000,
-												 10000,
-												 100000,
-												 1000000,
-												 10000000,
-												 100000000,
-												 1000000000,
-												 10000000000,
-												 100000000000,
-												 1000000000000,
-												 10000000000000,
-												 100000000000000,
-												 1000000000000000,
-												 10000000000000000,
-												 100000000000000000,
-												 1000000000000000000};
-	const int64_t size = n < 0 ? -n : n;
-	const int32_t zeros = f->type.scale - decimals;
-
-	switch (f->type.kind)
-	{
-		case BF_KIND_INT16:
-		case BF_KIND_INT32:
-			v->data.i32[row] = (int32_t) n;
-			return decimals == 0 && size <= (f->type.kind == BF_KIND_INT16 ? INT16_MAX : INT32_MAX);
-		case BF_KIND_INT64: v->data.i64[row] = n; return decimals == 0;
-		case BF_KIND_FLOAT32:
-			v->data.f32[row] = (float) n / (float) tens[decimals];
-			return size < 1 << 24 && decimals <= 10;
-		case BF_KIND_FLOAT64:
-			v->data.f64[row] = (double) n / (double) tens[decimals];
-			return size < INT64_C(1) << 53;
-		case BF_KIND_DECIMAL:
-			if (zeros < 0 || v->storage != BF_STORE_I64 || size >= tens[f->type.precision - zeros])
-				return false;
-			v->data.i64[row] = n * tens[zeros];
-			return true;
-		default: return false;
-	}
-}
-
 static inline bool
 put_plain_number(const BfiFlatColumn *c, BfView text, int32_t row)
 {
 	const uint8_t separator = c->separator == ',' ? ',' : '.';
-	const bool negative = *text.ptr == '-';
-	const uint8_t *first = text.ptr + negative;
-	const uint8_t *end = text.ptr + text.len;
-	int32_t decimals = 0;
-	int64_t n = 0;
+	const uint8_t *first = text.ptr + (*text.ptr == '-');
+	BfiPlainNumber n;
 
-	if (first == end || end - first > DIGITS_MAX ||
-		(*first == '0' && c->is_inferred_number && end - first > 1 && bf_ascii_digit(first[1])))
-		return false;
-	for (const uint8_t *p = first; p < end; p++)
-		if (bf_ascii_digit(*p))
-			n = n * 10 + (*p - '0');
-		else if (*p == separator && decimals == 0 && p > first && p + 1 < end)
-			decimals = (int32_t) (end - p - 1);
-		else
-			return false;
-	if ((negative && n == 0) || (decimals == 3 && c->separator == 0 && c->doubts_point))
+	if (!bfi_plain_number(text, separator, &n) ||
+		(*first == '0' && c->is_inferred_number && first + 1 < text.ptr + text.len &&
+		 bf_ascii_digit(first[1])) ||
+		(n.decimals == 3 && c->separator == 0 && c->doubts_point))
 		return false;
 	if (c->put.field->type.kind != BF_KIND_STRING)
-		return store_number(c->put.field, c->put.vector, row, negative ? -n : n, decimals);
+		return bfi_plain_store_number(n, c->put.vector, row);
 	c->put.vector->data.view[row] = text;
-	return (separator == '.' || decimals == 0) &&
+	return (separator == '.' || n.decimals == 0) &&
 		   c->put.field->doc[sizeof BF_VALUE_NUMERIC - 1] == 0;
 }
 
 /* ---- times ---- */
 
-/* Above 99 if they are none. */
-static inline int32_t
-two_digits(const uint8_t *p)
-{
-	return bf_ascii_digit(p[0]) && bf_ascii_digit(p[1]) ? (p[0] - '0') * 10 + (p[1] - '0') : 100;
-}
-
-/* 12:00:00, with up to six decimals, and with Z or +00. */
-static inline bool
-plain_time(const uint8_t *p, const uint8_t *end, int64_t *micros, bool *is_utc)
-{
-	int64_t unit = MICROS;
-
-	if (end - p < 8 || p[2] != ':' || p[5] != ':' || two_digits(p) > 23 || two_digits(p + 3) > 59 ||
-		two_digits(p + 6) > 59)
-		return false;
-	*micros = (two_digits(p) * 3600 + two_digits(p + 3) * 60 + two_digits(p + 6)) * MICROS;
-	p += 8;
-	if (p < end && *p == '.')
-		for (p++; p < end && bf_ascii_digit(*p) && unit > 1; p++)
-			*micros += (*p - '0') * (unit /= 10);
-	*is_utc = p < end;
-	return p == end || (end - p == 1 && *p == 'Z') || (end - p == 3 && memcmp(p, "+00", 3) == 0);
-}
-
 static inline bool
 put_plain_time(const BfiFlatColumn *c, BfView text, int32_t row)
 {
-	static const int32_t days_in[] = {0, 31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31};
 	const BfField *f = c->put.field;
-	const uint8_t *p = text.ptr;
-	int32_t year, month, day;
-	int64_t days, micros = 0;
-	bool is_utc = false;
+	BfiPlainTime t;
 
-	if (text.len < 10 || p[4] != '-' || p[7] != '-' || f->type.kind == BF_KIND_TIME ||
-		f->doc != NULL || two_digits(p) > 99 || two_digits(p + 2) > 99)
+	if (f->type.kind == BF_KIND_TIME || f->doc != NULL || !bfi_plain_time(text, &t) ||
+		t.offset_s != 0 || (t.has_time && f->type.kind == BF_KIND_DATE))
 		return false;
-	year = two_digits(p) * 100 + two_digits(p + 2);
-	month = two_digits(p + 5);
-	day = two_digits(p + 8);
-	if (year == 0 || month > 12 || day == 0 || day > days_in[month])
-		return false;
-	if (text.len > 10 && (f->type.kind == BF_KIND_DATE || (p[10] != ' ' && p[10] != 'T') ||
-						  !plain_time(p + 11, p + text.len, &micros, &is_utc)))
-		return false;
-	days = bf_days_from_civil(year, month, day);
-	micros += days * BF_SECONDS_PER_DAY * MICROS;
 	if (f->type.kind == BF_KIND_DATE)
-		c->put.vector->data.i32[row] = (int32_t) days;
-	else if (f->type.kind == BF_KIND_TIMESTAMPTZ && !is_utc)
-		c->put.vector->data.i64[row] = bf_clock_to_utc(c->member.clock, micros);
-	else if (f->type.kind == BF_KIND_TIMESTAMP && is_utc && c->member.converts_offsets)
-		c->put.vector->data.i64[row] = bf_clock_to_local(c->member.clock, micros);
+		c->put.vector->data.i32[row] = t.days;
+	else if (f->type.kind == BF_KIND_TIMESTAMPTZ && !t.has_zone)
+		c->put.vector->data.i64[row] = bf_clock_to_utc(c->member.clock, t.local_us);
+	else if (f->type.kind == BF_KIND_TIMESTAMP && t.has_zone && c->member.converts_offsets)
+		c->put.vector->data.i64[row] = bf_clock_to_local(c->member.clock, t.local_us);
 	else
-		c->put.vector->data.i64[row] = micros;
+		c->put.vector->data.i64[row] = t.local_us;
 	return true;
 }
 
-/* ---- booleans and bytes ---- */
-
-static inline bool
-put_plain_boolean(const BfiFlatColumn *c, BfView text, int32_t row)
-{
-	const bool value = *text.ptr == 't';
-
-	c->put.vector->data.u8[row] = value;
-	if (text.len == 1)
-		return value || *text.ptr == 'f';
-	return text.len == 5U - value && (value || *text.ptr == 'f') &&
-		   bf_load32le(text.ptr + !value) == bf_load32le(value ? "true" : "alse");
-}
+/* ---- bytes ---- */
 
 /* As COPY writes them, or any text without a backslash. */
 static BfStatus
@@ -732,7 +621,8 @@ bfi_flat_put_text(BfiFlatColumn *c, BfView text, int32_t row, BfError *err)
 	if (c->shortcut == BFI_AS_NUMBER ? put_plain_number(c, text, row)
 									 : c->shortcut == BFI_AS_TIME && put_plain_time(c, text, row))
 		return BF_OK;
-	if (c->put.field->type.kind == BF_KIND_BOOL && put_plain_boolean(c, text, row))
+	if (c->put.field->type.kind == BF_KIND_BOOL &&
+		bfi_plain_boolean(text, &c->put.vector->data.u8[row]))
 		return BF_OK;
 	if (c->shortcut == BFI_AS_BYTES)
 		return put_bytes(c, text, row, err);

@@ -146,6 +146,7 @@ typedef struct BfiDialect
 	uint8_t escape;
 	bool padded; /* a blank follows each delimiter */
 	uint8_t comment;
+	bool strict; /* a quote may stand only at both ends of a cell */
 } BfiDialect;
 
 typedef struct BfiCell
@@ -174,7 +175,7 @@ typedef enum BfiSplit
 	BFI_SPLIT_DONE,
 	BFI_SPLIT_NEEDS_MORE,
 	BFI_SPLIT_UNCLOSED, /* the file ends inside quotes */
-	BFI_SPLIT_STRAY		/* text follows a closing quote */
+	BFI_SPLIT_STRAY		/* text follows a closing quote, or precedes a strict opening one */
 } BfiSplit;
 
 /* Splits the record at r->start into r->cells. r->start must be before in->end. */

@@ -7,7 +7,7 @@
  *
  * This is RFC 4180 (https://www.rfc-editor.org/rfc/rfc4180), except that blanks may surround quotes
  * and that a quote inside an unquoted cell is a character. CRLF is a line end and an empty line.
- * A comment is a record of one empty cell.
+ * A comment is a record of one empty cell. A strict dialect has neither exception.
  *
  * Cutting. Behind a line end in the middle of a file, either a record begins or a quoted cell goes
  * on. Both readings are followed until they meet at the beginning of a record, or until one of them
@@ -45,6 +45,21 @@ find_cell_end(const uint8_t *p, uint8_t delimiter)
 	}
 }
 
+/* As find_cell_end, but a quote ends the search too. */
+static inline const uint8_t *
+find_strict_cell_end(const uint8_t *p, const BfiDialect *d)
+{
+	for (;; p += 8)
+	{
+		uint64_t word = bf_load64le(p);
+		uint64_t found = equal_bytes(word, d->delimiter) | equal_bytes(word, d->quote) |
+						 equal_bytes(word, '\n') | equal_bytes(word, '\r');
+
+		if (found != 0)
+			return p + __builtin_ctzll(found) / 8;
+	}
+}
+
 /* Returns `end` or more if there is none. */
 static inline const uint8_t *
 find_quote(const BfiDialect *d, const uint8_t *p, const uint8_t *end)
@@ -63,7 +78,7 @@ find_quote(const BfiDialect *d, const uint8_t *p, const uint8_t *end)
 static inline const uint8_t *
 skip_blanks(const BfiDialect *d, const uint8_t *p)
 {
-	while (*p == ' ' && d->delimiter != ' ')
+	while (!d->strict && *p == ' ' && d->delimiter != ' ')
 		p++;
 	return p;
 }
@@ -96,7 +111,7 @@ split_quoted(const BfiDialect *d, const BfiTextInput *in, const uint8_t **at, Bf
 	return *p == d->delimiter || *p == '\n' || *p == '\r' ? BFI_SPLIT_DONE : BFI_SPLIT_STRAY;
 }
 
-static inline BfiSplit
+static inline __attribute__((always_inline)) BfiSplit
 split(const BfiDialect dialect, const BfiTextInput *in, bool in_quotes, BfiRecord *r)
 {
 	const int quote = dialect.quote != 0 ? dialect.quote : -1;
@@ -131,8 +146,14 @@ split(const BfiDialect dialect, const BfiTextInput *in, bool in_quotes, BfiRecor
 		else
 		{
 			first = dialect.padded ? first : p;
-			p = find_cell_end(p, dialect.delimiter);
+			p = dialect.strict ? find_strict_cell_end(p, &dialect)
+							   : find_cell_end(p, dialect.delimiter);
 			*c = (BfiCell){.ptr = first, .len = (uint32_t) (p - first)};
+			if (dialect.strict && *p == quote)
+			{
+				result = BFI_SPLIT_STRAY;
+				break;
+			}
 		}
 		if (*p == '\n' || *p == '\r')
 			break;
@@ -146,7 +167,10 @@ BfiSplit
 bfi_csv_split(const BfiDialect *d, const BfiTextInput *in, BfiRecord *r)
 {
 	BF_ASSERT(r->start < in->end);
-	return split(*d, in, false, r);
+	if (d->strict)
+		return split((BfiDialect){d->delimiter, d->quote, d->escape, .strict = true}, in, false, r);
+	return split((BfiDialect){d->delimiter, d->quote, d->escape, d->padded, d->comment}, in, false,
+				 r);
 }
 
 BfiCut

@@ -19,6 +19,7 @@
 #include "pg/catalog/tables/walls.h"
 #include "pg/convert/literal.h"
 #include "pg/ddl/options/table_options.h"
+#include "pg/dml/load/csv.h"
 #include "pg/server/dump_script.h"
 #include "pg/server/sql.h"
 #include "pg/server/version.h"
@@ -125,6 +126,26 @@ copy_parquet(const BifangUtility *u, CopyStmt *stmt, DefElem *format)
 		bifang_utility_copy_parquet(u, stmt, bifang_format_find(PARQUET_OPTION));
 	else
 		export_parquet(u, stmt, compression);
+}
+
+/* ---- CSV ---- */
+
+static void
+pass_statement(const void *u, CopyStmt *stmt)
+{
+	bifang_utility_pass(u, stmt);
+}
+
+static bool
+load_csv(const BifangUtility *u, CopyStmt *stmt)
+{
+	const int64 rows = OidIsValid(bifang_utility_table(stmt->relation))
+						   ? bifang_csv_load(stmt, pass_statement, u)
+						   : -1;
+
+	if (rows >= 0)
+		bifang_utility_complete(u, CMDTAG_COPY, (uint64) rows);
+	return rows >= 0;
 }
 
 /* ---- the statement ---- */
@@ -243,6 +264,8 @@ bifang_utility_copy(const BifangUtility *u, Node *stmt)
 								"or write Parquet.")));
 	if (bf_is_uri(path_of(copy)))
 		bifang_utility_copy_staged(u, copy);
+	else if (copy->is_from && load_csv(u, copy))
+		return true;
 	else if (reads_ours || is_changed)
 		bifang_utility_pass(u, copy);
 	return reads_ours || is_changed ||

@@ -222,13 +222,19 @@ bifang_modify_place_keys(int64 table_id)
 			bifang_modify_write_out(m);
 }
 
-/* Returns the row that was added. NULL: its key exists, and the row is skipped. */
-static TupleTableSlot *
-add_row(BifangModify *m, TupleTableSlot *slot)
+static inline void
+prepare_rows(BifangModify *m)
 {
 	find_writer(m);
 	if (m->loading.open == NULL && m->loading.all != NIL)
 		bifang_modify_end_loads(m);
+}
+
+/* Returns the row that was added. NULL: its key exists, and the row is skipped. */
+static TupleTableSlot *
+add_row(BifangModify *m, TupleTableSlot *slot)
+{
+	prepare_rows(m);
 	if (m->guard_rests && m->loading.open == NULL)
 	{
 		m->guard_rests = false;
@@ -257,7 +263,7 @@ bifang_modify_takes_batches(const BifangModify *m)
 BifangBuffer *
 bifang_modify_buffer(BifangModify *m)
 {
-	find_writer(m);
+	prepare_rows(m);
 	if (m->buffer->room < BF_BATCH_ROWS)
 		bifang_buffer_make_room(m->buffer);
 	return needs_guard(m) ? NULL : m->buffer;
