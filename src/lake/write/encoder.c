@@ -25,7 +25,8 @@ typedef struct Chunk
 struct BfEncoder
 {
 	const BfHost *host;
-	BfDataFiles *files;
+	BfDataFiles *files; /* NULL: there is only one writer */
+	BfParquetWriter *only;
 	size_t chunk_bytes;
 	int64_t chunk_rows;
 	Chunk chunks[2];
@@ -63,6 +64,24 @@ bf_encoder_new(BfArena *a, BfDataFiles *files, const BfDataFilesWhat *what, int3
 	return BF_OK;
 }
 
+BfStatus
+bf_encoder_of_writer(BfArena *a, BfParquetWriter *w, const BfDataFilesWhat *what, int32_t n_threads,
+					 BfEncoder **out, BfError *err)
+{
+	BF_TRY(bf_encoder_new(a, NULL, what, n_threads, out, err));
+	(*out)->only = w;
+	return BF_OK;
+}
+
+static BfStatus
+share(BfEncoder *e, const BfBatch *const *batches, int32_t n, BfError *err)
+{
+	e->busy = e->only;
+	if (e->files != NULL)
+		BF_TRY(bf_data_files_writer(e->files, &e->busy, err));
+	return bf_parquet_writer_share(e->busy, batches, n, e->n_threads + 1, err);
+}
+
 static void
 help(void *writer, int32_t lane)
 {
@@ -80,8 +99,7 @@ finish_chunk(BfEncoder *e, BfError *err)
 	bf_work_wait(e->pool);
 	e->busy = NULL;
 	BF_TRY(bf_parquet_writer_gather(w, err));
-	BF_TRY(bf_data_files_written(e->files, err));
-	return BF_OK;
+	return e->files != NULL ? bf_data_files_written(e->files, err) : BF_OK;
 }
 
 static BfStatus
@@ -92,8 +110,7 @@ start_chunk(BfEncoder *e, BfError *err)
 	BF_TRY(finish_chunk(e, err));
 	if (full->n == 0)
 		return BF_OK;
-	BF_TRY(bf_data_files_writer(e->files, &e->busy, err));
-	BF_TRY(bf_parquet_writer_share(e->busy, full->batches, full->n, e->n_threads + 1, err));
+	BF_TRY(share(e, full->batches, full->n, err));
 	/* A thread is not worth a few rows, as many small partitions have them. */
 	if (full->n > 1)
 		(void) bf_work_start(e->pool, e->n_threads, help, e->busy);
@@ -134,9 +151,9 @@ encode_in_place(BfEncoder *e, const BfBatch *batch, BfError *err)
 	BF_TRY(finish_chunk(e, err));
 	if (rows < SHARED_ROWS_MIN || rows > e->chunk_rows ||
 		bf_parquet_batch_bytes(batch) > e->chunk_bytes)
-		return bf_data_files_write(e->files, batch, err);
-	BF_TRY(bf_data_files_writer(e->files, &e->busy, err));
-	BF_TRY(bf_parquet_writer_share(e->busy, &batch, 1, e->n_threads + 1, err));
+		return e->files != NULL ? bf_data_files_write(e->files, batch, err)
+								: bf_parquet_writer_write(e->only, batch, err);
+	BF_TRY(share(e, &batch, 1, err));
 	help_in_place(e);
 	return finish_chunk(e, err);
 }

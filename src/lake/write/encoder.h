@@ -17,6 +17,10 @@ typedef struct BfEncoder BfEncoder;
  * encoder. It uses up to `n_threads` beside the caller's. */
 extern BfStatus bf_encoder_new(BfArena *a, BfDataFiles *files, const BfDataFilesWhat *what,
 							   int32_t n_threads, BfEncoder **out, BfError *err) BF_MUST_CHECK;
+/* The same for a single file, whose writer has the schema and the options of `what`. */
+extern BfStatus
+bf_encoder_of_writer(BfArena *a, BfParquetWriter *w, const BfDataFilesWhat *what, int32_t n_threads,
+					 BfEncoder **out, BfError *err) BF_MUST_CHECK;
 extern BfStatus bf_encoder_put(BfEncoder *e, const BfBatch *batch, BfError *err) BF_MUST_CHECK;
 /* Writes all buffered rows to the files. No thread runs afterwards. */
 extern BfStatus bf_encoder_drain(BfEncoder *e, BfError *err) BF_MUST_CHECK;

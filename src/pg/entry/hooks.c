@@ -30,6 +30,7 @@
 #include "pg/ddl/utility/utility.h"
 #include "pg/dml/constraints/unchecked.h"
 #include "pg/dml/hooks.h"
+#include "pg/dml/unload/unload.h"
 #include "pg/facade/calls.h"
 #include "pg/facade/hints.h"
 #include "pg/facade/listing.h"
@@ -234,6 +235,7 @@ on_privileges(BIFANG_PRIVILEGES_PARAMETERS)
 static MemoryContext
 rewrite_plan(QueryDesc *query, int eflags, Instrumentation **early)
 {
+	const bool is_exported = bifang_unload_claims(query);
 	const bool binds = bifang_binding_is_due(query->plannedstmt);
 	MemoryContext cxt;
 	MemoryContext caller;
@@ -251,7 +253,7 @@ rewrite_plan(QueryDesc *query, int eflags, Instrumentation **early)
 		bifang_run_usage_stop(*early);
 	}
 	if (bifang_vectors_may_gain(query->plannedstmt))
-		query->plannedstmt = bifang_vectors_rewrite(query->plannedstmt, eflags);
+		query->plannedstmt = bifang_vectors_rewrite(query->plannedstmt, eflags, is_exported);
 	if (bifang_batch_needs_nodes(query->plannedstmt))
 		query->plannedstmt = bifang_batch_add_nodes(query->plannedstmt);
 	MemoryContextSwitchTo(caller);

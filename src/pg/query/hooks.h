@@ -108,8 +108,10 @@ extern void bifang_keep_order(PlannerInfo *root, RelOptInfo *rel);
 extern bool bifang_vectors_may_gain(const PlannedStmt *stmt);
 /*
  * Returns a copy of the plan with vectorized nodes where possible, in the current memory context.
+ * With `is_exported`, its top may be the node of vector/executor/sink.h.
  */
-extern PlannedStmt *bifang_vectors_rewrite(const PlannedStmt *planned, int eflags);
+extern PlannedStmt *
+bifang_vectors_rewrite(const PlannedStmt *planned, int eflags, bool is_exported);
 /*
  * True if a top-N join (a subquery with ORDER BY and LIMIT, as a join) would be left to
  * PostgreSQL's executor, which rereads all candidates for each outer row.

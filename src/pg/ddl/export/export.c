@@ -19,18 +19,22 @@
 
 #include "io/publish.h"
 #include "options/files.h"
-#include "parquet/write/writer.h"
+#include "lake/write/encoder.h"
 #include "pg/catalog/store/access.h"
 #include "pg/convert/in.h"
 #include "pg/convert/typemap.h"
+#include "pg/dml/unload/unload.h"
 #include "pg/server/encoding.h"
 #include "pg/server/error.h"
 #include "pg/server/files.h"
 #include "pg/server/host.h"
 #include "pg/ddl/export/query.h"
+#include "pg/server/lists.h"
 #include "pg/server/spi.h"
+#include "pg/server/threads.h"
+#include "vec/fields.h"
 
-#define FETCH_ROWS 100
+#define FIRST_ROWS 100
 #define ARENA_BYTES_MAX ((size_t) 4 << 30)
 #define EXPORT_MODE 0644 /* that of COPY TO */
 
@@ -63,17 +67,17 @@ check_target(BfStore *store, const char *path, bool overwrite)
 
 /* A heap table's arrays need not have the declared dimensions, so the first values come first. */
 static void
-learn_dimensions(TupleDesc desc, const SPITupleTable *rows)
+learn_dimensions(TupleDesc desc, const List *rows)
 {
 	for (int i = 0; i < desc->natts; i++)
 	{
 		Form_pg_attribute att = TupleDescAttr(desc, i);
 		int n = 0;
 
-		for (uint64 row = 0; n == 0 && row < rows->numvals && type_is_array(att->atttypid); row++)
+		for (int row = 0; n == 0 && row < list_length(rows) && type_is_array(att->atttypid); row++)
 		{
 			bool is_null;
-			const Datum value = heap_getattr(rows->vals[row], i + 1, rows->tupdesc, &is_null);
+			const Datum value = slot_getattr(list_nth(rows, row), i + 1, &is_null);
 
 			n = is_null ? 0 : ARR_NDIM(DatumGetArrayTypeP(value));
 		}
@@ -82,18 +86,25 @@ learn_dimensions(TupleDesc desc, const SPITupleTable *rows)
 	}
 }
 
-/* The Parquet file that is being written. Each row's values are stored at `batch->n_rows`, and then
- * export_end_row is called. */
+/* The Parquet file that is being written, as the receiver of the query's rows. */
 typedef struct Export
 {
-	/* Set by the caller. */
-	BfSchema schema;
+	BifangUnload unload; /* first: it stands for the whole */
+	MemoryContext cxt;
+	TupleDesc desc;
 	BfParquetWriteOptions options;
-	BfArena *bytes; /* borrowed: holds the batch's strings, and is emptied with the batch */
-	/* Set by export_open, in its arena. */
-	BfBatch *batch;
+	BfStore *store;
+	const char *path;
+	BfStoreCreate how;
+	List *first_rows; /* TupleTableSlot *, in the query's memory */
+	/* Set by begin_file. */
+	BfSchema schema;
+	const BifangColumnIn *columns;
+	BifangBuffer buffer;
 	BfPublish *file;
 	BfParquetWriter *writer;
+	BfEncoder *encoder; /* NULL: rows go straight to the writer */
+	MemoryContextCallback stop;
 } Export;
 
 static BifangColumnIn *
@@ -133,41 +144,110 @@ describe(Export *e, TupleDesc desc)
 static BfStatus
 write_batch(Export *e, BfError *err)
 {
-	bf_batch_complete(e->batch);
-	if (e->batch->n_rows > 0)
-		BF_TRY(bf_parquet_writer_write(e->writer, e->batch, err));
-	e->batch->n_rows = 0;
-	bf_arena_reset(e->bytes);
-	return BF_OK;
-}
+	BfBatch *batch = e->buffer.batch;
 
-#define BATCH_BYTES_MAX ((size_t) 1 << 20) /* of strings */
-
-static BfStatus
-export_end_row(Export *e, BfError *err)
-{
-	if (++e->batch->n_rows == BF_BATCH_ROWS || bf_arena_used(e->bytes) >= BATCH_BYTES_MAX)
-		return write_batch(e, err);
+	bf_batch_complete(batch);
+	if (batch->n_rows > 0)
+		BF_TRY(e->encoder != NULL ? bf_encoder_put(e->encoder, batch, err)
+								  : bf_parquet_writer_write(e->writer, batch, err));
+	bifang_buffer_clear(&e->buffer);
 	return BF_OK;
 }
 
 static void
-add_rows(Export *e, const BifangColumnIn *columns, const SPITupleTable *rows)
+count_rows(BifangUnload *unload, int32 n, bool borrows)
 {
-	const BifangScratch scratch = bifang_scratch_begin("export rows");
-	Datum *values = palloc((Size) e->schema.n_fields * sizeof *values);
-	bool *nulls = palloc((Size) e->schema.n_fields * sizeof *nulls);
+	Export *e = (Export *) unload;
 
-	for (uint64 row = 0; row < rows->numvals; row++)
+	e->buffer.batch->n_rows += n;
+	if (borrows || bifang_buffer_is_full(&e->buffer))
+		BIFANG_CALL(write_batch, e);
+}
+
+static void
+add_row(Export *e, TupleTableSlot *slot)
+{
+	BifangBuffer *b = &e->buffer;
+	MemoryContext caller = MemoryContextSwitchTo(b->row_cxt);
+
+	slot_getallattrs(slot);
+	for (int32 i = 0; i < e->schema.n_fields; i++)
+		bifang_in_store(&e->columns[i], &b->batch->cols[i], b->batch->n_rows, slot->tts_values[i],
+						slot->tts_isnull[i], b->bytes);
+	MemoryContextSwitchTo(caller);
+	count_rows(&e->unload, 1, false);
+}
+
+/* Threads cannot share the columns of variants. */
+static BfStatus
+export_open(BfArena *a, Export *e, BfError *err)
+{
+	const BfDataFilesWhat what = {&e->schema, &e->options, .target_bytes = INT64_MAX};
+
+	BF_TRY(bf_batch_new(a, e->schema.fields, e->schema.n_fields, &e->buffer.batch, err));
+	BF_TRY(bf_publish_open(a, e->store, e->path, e->how, &e->file, err));
+	BF_TRY(bf_parquet_writer_new(a, bf_output_publish(e->file), &e->schema, &e->options, &e->writer,
+								 err));
+	if (bf_fields_have_variant(e->schema.fields, e->schema.n_fields))
+		return BF_OK;
+	return bf_encoder_of_writer(a, e->writer, &what, Max(bifang_threads_for(PG_INT32_MAX) - 1, 0),
+								&e->encoder, err);
+}
+
+static void
+stop_encoder(void *export)
+{
+	if (((Export *) export)->encoder != NULL)
+		bf_encoder_stop(((Export *) export)->encoder);
+}
+
+/* The newest callback of a context runs first, so the threads end before the arenas are freed. */
+static void
+begin_file(Export *e)
+{
+	MemoryContext caller = MemoryContextSwitchTo(e->cxt);
+
+	learn_dimensions(e->desc, e->first_rows);
+	e->columns = describe(e, e->desc);
+	e->buffer.row_cxt = AllocSetContextCreate(e->cxt, "export rows", ALLOCSET_DEFAULT_SIZES);
+	e->buffer.bytes = bifang_arena(e->cxt, "export strings", ARENA_BYTES_MAX);
+	BIFANG_CALL(export_open, bifang_arena(e->cxt, "export", ARENA_BYTES_MAX), e);
+	e->stop = (MemoryContextCallback){.func = stop_encoder, .arg = e};
+	MemoryContextRegisterResetCallback(e->cxt, &e->stop);
+	bifang_foreach (TupleTableSlot, row, e->first_rows)
 	{
-		CHECK_FOR_INTERRUPTS();
-		heap_deform_tuple(rows->vals[row], rows->tupdesc, values, nulls);
-		for (int32 i = 0; i < e->schema.n_fields; i++)
-			bifang_in_store(&columns[i], &e->batch->cols[i], e->batch->n_rows, values[i], nulls[i],
-							e->bytes);
-		BIFANG_CALL(export_end_row, e);
+		add_row(e, row);
+		ExecDropSingleTupleTableSlot(row);
 	}
-	bifang_scratch_end(scratch);
+	MemoryContextSwitchTo(caller);
+}
+
+static bool
+receive_row(TupleTableSlot *slot, DestReceiver *receiver)
+{
+	Export *e = (Export *) receiver;
+	TupleTableSlot *copy;
+
+	if (e->columns != NULL)
+	{
+		add_row(e, slot);
+		return true;
+	}
+	copy = MakeSingleTupleTableSlot(slot->tts_tupleDescriptor, &TTSOpsVirtual);
+	e->first_rows = lappend(e->first_rows, ExecCopySlot(copy, slot));
+	if (list_length(e->first_rows) == FIRST_ROWS)
+	{
+		begin_file(e);
+		bifang_unload_chunks(&e->unload, e->columns, &e->buffer);
+	}
+	return true;
+}
+
+static void
+end_rows(DestReceiver *receiver)
+{
+	if (((Export *) receiver)->columns == NULL)
+		begin_file((Export *) receiver);
 }
 
 static void
@@ -210,19 +290,11 @@ export_close(Export *e, int64_t *rows, BfError *err)
 	BfParquetWritten written;
 
 	BF_TRY(write_batch(e, err));
+	if (e->encoder != NULL)
+		BF_TRY(bf_encoder_drain(e->encoder, err));
 	BF_TRY(bf_parquet_writer_close(e->writer, &written, err));
 	*rows = written.rows;
 	return bf_publish_finish(e->file, err);
-}
-
-static BfStatus
-export_open(BfArena *a, Export *e, BfStore *store, const char *path, BfStoreCreate how,
-			BfError *err)
-{
-	BF_TRY(bf_batch_new(a, e->schema.fields, e->schema.n_fields, &e->batch, err));
-	BF_TRY(bf_publish_open(a, store, path, how, &e->file, err));
-	return bf_parquet_writer_new(a, bf_output_publish(e->file), &e->schema, &e->options, &e->writer,
-								 err);
 }
 
 Datum
@@ -233,12 +305,10 @@ bifang_export_parquet(PG_FUNCTION_ARGS)
 	const char *hidden =
 		psprintf("%s.export-%08x", dir, (unsigned) pg_prng_uint32(&pg_global_prng_state));
 	bool overwrite = PG_GETARG_BOOL(2);
-	Export e = {.options = bf_parquet_write_defaults};
-	const BifangColumnIn *columns;
+	BfParquetWriteOptions options = bf_parquet_write_defaults;
 	BfStore *store;
 	BifangQuery query;
-	Portal portal;
-	SPITupleTable *rows;
+	Export *e;
 	int64_t n_rows;
 	BfRefusal *refusal;
 
@@ -249,31 +319,19 @@ bifang_export_parquet(PG_FUNCTION_ARGS)
 								  "role may write to a file.")));
 	refusal = bifang_refusal();
 	bifang_check_refusal(
-		bf_options_codec(text_to_cstring(PG_GETARG_TEXT_PP(3)), &e.options.codec, refusal),
-		refusal);
+		bf_options_codec(text_to_cstring(PG_GETARG_TEXT_PP(3)), &options.codec, refusal), refusal);
 	store = bifang_store_of_argument(path);
 	check_target(store, path, overwrite);
 	bifang_spi_begin();
-	e.bytes = bifang_arena(CurrentMemoryContext, "export strings", ARENA_BYTES_MAX);
 	query = bifang_query_prepare(text_to_cstring(PG_GETARG_TEXT_PP(0)));
-	portal = SPI_cursor_open(NULL, query.plan, NULL, NULL, false);
-	PinPortal(portal);
-	SPI_cursor_fetch(portal, true, FETCH_ROWS);
-	rows = SPI_tuptable;
-	learn_dimensions(query.desc, rows);
-	columns = describe(&e, query.desc);
-	BIFANG_CALL(export_open, bifang_arena(CurrentMemoryContext, "export", ARENA_BYTES_MAX), &e,
-				store, store != NULL ? path : hidden,
-				store != NULL && overwrite ? BF_STORE_REPLACE : BF_STORE_IF_ABSENT);
-	for (; rows->numvals > 0; rows = SPI_tuptable)
-	{
-		add_rows(&e, columns, rows);
-		SPI_freetuptable(rows);
-		SPI_cursor_fetch(portal, true, FETCH_ROWS);
-	}
-	BIFANG_CALL(export_close, &e, &n_rows);
-	UnpinPortal(portal);
-	SPI_cursor_close(portal);
+	e = BIFANG_NEW(Export, bifang_unload_new(), CurrentMemoryContext, query.desc, options, store,
+				   store != NULL ? path : hidden,
+				   store != NULL && overwrite ? BF_STORE_REPLACE : BF_STORE_IF_ABSENT);
+	e->unload.receiver.receiveSlot = receive_row;
+	e->unload.receiver.rShutdown = end_rows;
+	e->unload.added = count_rows;
+	bifang_query_run(&query, &e->unload.receiver);
+	BIFANG_CALL(export_close, e, &n_rows);
 	if (store == NULL)
 		move_into_place(hidden, dir, path, overwrite);
 	bifang_spi_end();

@@ -4,12 +4,14 @@
 #include "pg/ddl/export/query.h"
 
 #include "access/relation.h"
+#include "access/xact.h"
 #include "catalog/partition.h"
 #include "miscadmin.h"
 #include "nodes/nodeFuncs.h"
 #include "rewrite/rewriteHandler.h"
 #include "utils/array.h"
 #include "utils/lsyscache.h"
+#include "utils/snapmgr.h"
 #include "utils/syscache.h"
 
 #include "pg/server/lists.h"
@@ -173,4 +175,35 @@ bifang_query_prepare(const char *text)
 		.desc = bifang_prepared_result(source),
 		.relids = list_copy(source->relationOids),
 		.text = statement->stmt_len > 0 ? pnstrdup(start, (Size) statement->stmt_len) : start};
+}
+
+uint64
+bifang_plan_run(PlannedStmt *plan, const char *text, DestReceiver *dest, ParamListInfo params,
+				QueryEnvironment *env)
+{
+	QueryDesc *run;
+	uint64 rows;
+
+	CommandCounterIncrement();
+	PushCopiedSnapshot(GetActiveSnapshot());
+	UpdateActiveSnapshotCommandId();
+	run = CreateQueryDesc(plan, text, GetActiveSnapshot(), InvalidSnapshot, dest, params, env, 0);
+	ExecutorStart(run, 0);
+	bifang_executor_run(run);
+	rows = plan->canSetTag ? run->estate->es_processed : 0;
+	ExecutorFinish(run);
+	ExecutorEnd(run);
+	FreeQueryDesc(run);
+	PopActiveSnapshot();
+	return rows;
+}
+
+void
+bifang_query_run(const BifangQuery *query, DestReceiver *dest)
+{
+	CachedPlan *plan = SPI_plan_get_cached_plan(query->plan);
+
+	(void) bifang_plan_run(linitial_node(PlannedStmt, plan->stmt_list), query->text, dest, NULL,
+						   NULL);
+	ReleaseCachedPlan(plan, NULL);
 }

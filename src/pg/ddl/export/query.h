@@ -23,6 +23,11 @@ typedef struct BifangQuery
  * with at least one column. The plan lives until bifang_spi_end().
  */
 extern BifangQuery bifang_query_prepare(const char *text);
+/* Runs it to its end, as the next command. */
+extern void bifang_query_run(const BifangQuery *query, DestReceiver *dest);
+/* Runs a plan as the next command, and returns the number of its rows. */
+extern uint64 bifang_plan_run(PlannedStmt *plan, const char *text, DestReceiver *dest,
+							  ParamListInfo params, QueryEnvironment *env);
 
 /* Returns an array column's declared number of dimensions. `source` is its relation, or NULL. */
 extern int bifang_declared_dimensions(Relation source, Form_pg_attribute att);

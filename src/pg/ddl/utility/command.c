@@ -4,14 +4,13 @@
 #include "pg/ddl/utility/internal.h"
 
 #include "access/table.h"
-#include "access/xact.h"
 #include "catalog/namespace.h"
 #include "executor/executor.h"
 #include "parser/parser.h"
 #include "rewrite/rewriteHandler.h"
 #include "utils/lsyscache.h"
-#include "utils/snapmgr.h"
 
+#include "pg/ddl/export/query.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/dml/keys/keys.h"
 #include "pg/server/host.h"
@@ -65,22 +64,7 @@ bifang_utility_pass_hinted(const BifangUtility *u, void *stmt, BifangHint hint)
 uint64
 bifang_utility_execute(const BifangUtility *u, PlannedStmt *plan, DestReceiver *dest)
 {
-	QueryDesc *run;
-	uint64 rows;
-
-	CommandCounterIncrement();
-	PushCopiedSnapshot(GetActiveSnapshot());
-	UpdateActiveSnapshotCommandId();
-	run = CreateQueryDesc(plan, u->text, GetActiveSnapshot(), InvalidSnapshot, dest, u->params,
-						  u->env, 0);
-	ExecutorStart(run, 0);
-	bifang_executor_run(run);
-	rows = plan->canSetTag ? run->estate->es_processed : 0;
-	ExecutorFinish(run);
-	ExecutorEnd(run);
-	FreeQueryDesc(run);
-	PopActiveSnapshot();
-	return rows;
+	return bifang_plan_run(plan, u->text, dest, u->params, u->env);
 }
 
 uint64

@@ -20,6 +20,7 @@
 #include "pg/convert/literal.h"
 #include "pg/ddl/options/table_options.h"
 #include "pg/dml/load/csv.h"
+#include "pg/dml/unload/unload.h"
 #include "pg/server/dump_script.h"
 #include "pg/server/sql.h"
 #include "pg/server/version.h"
@@ -148,6 +149,19 @@ load_csv(const BifangUtility *u, CopyStmt *stmt)
 	return rows >= 0;
 }
 
+static bool
+unload_csv(const BifangUtility *u, CopyStmt *stmt)
+{
+	int64 rows;
+
+	if (!bifang_unload_may_take_csv(stmt))
+		return false;
+	rows = bifang_unload_csv(stmt, pass_statement, u);
+	if (rows >= 0)
+		bifang_utility_complete(u, CMDTAG_COPY, (uint64) rows);
+	return true;
+}
+
 /* ---- the statement ---- */
 
 /* A local file without a format is text, whatever its name, as without the extension. */
@@ -264,7 +278,7 @@ bifang_utility_copy(const BifangUtility *u, Node *stmt)
 								"or write Parquet.")));
 	if (bf_is_uri(path_of(copy)))
 		bifang_utility_copy_staged(u, copy);
-	else if (copy->is_from && load_csv(u, copy))
+	else if (copy->is_from ? load_csv(u, copy) : unload_csv(u, copy))
 		return true;
 	else if (reads_ours || is_changed)
 		bifang_utility_pass(u, copy);

@@ -4,15 +4,13 @@
  *   chunk --route--> rows of one table --constraints--> lanes as vectors --> its load, or its log
  *
  * That needs a table where nothing looks at single rows: no row trigger, RETURNING, policy or
- * generated column. A value that lake/write/lane_vectors.h declines goes through its Datum. If a
- * row fails a constraint, the executor gets the chunk and raises the error.
+ * generated column. If a row fails a constraint, the executor gets the chunk and raises the error.
  */
 #include "pg/dml/writes.h"
 
 #include "access/tupconvert.h"
 #include "executor/execPartition.h"
 #include "executor/executor.h"
-#include "mb/pg_wchar.h"
 #include "miscadmin.h"
 #include "optimizer/optimizer.h"
 #include "partitioning/partdesc.h"
@@ -20,12 +18,10 @@
 #include "utils/partcache.h"
 
 #include "pg/dml/change/batch_plan.h"
+#include "pg/dml/load/chunk_columns.h"
 #include "pg/expr/nodes.h"
-#include "pg/query/vector/executor/sink.h"
-#include "pg/scan/read/vectors.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
-#include "lake/write/lane_vectors.h"
 
 /* A table that gets rows of the statement. */
 typedef struct Target
@@ -34,9 +30,8 @@ typedef struct Target
 	const BifangBinding *to;
 	bool notices;		   /* a row trigger or a CHECK may read other tables */
 	BifangChunkTest *test; /* NULL: the table needs rows */
-	AttrNumber *columns;   /* by the lake's column: the plan's, or 0 */
-	BfLaneSource *sources; /* likewise; with lane -1 the values go through Datums */
-	BfChunk chunk;		   /* its rows of the current chunk */
+	BifangChunkColumns columns;
+	BfChunk chunk; /* its rows of the current chunk */
 } Target;
 
 typedef struct Puller
@@ -94,20 +89,6 @@ checks_of(const Target *t)
 	return checks;
 }
 
-static BfLaneSource
-source_of(const BifangField *field, BfType type)
-{
-	BfLaneSource s = {.lane = -1};
-
-	if (field != NULL)
-		s = (BfLaneSource){bifang_lane_rule_of_form(&field->form), field->lane,
-						   field->form.type == NUMERICOID, field->ragged};
-	if (!bf_lane_source_fills(&s, type) ||
-		(s.rule.bytes == BF_FEED_UTF8 && GetDatabaseEncoding() != PG_UTF8))
-		s.lane = -1;
-	return s;
-}
-
 static void
 plan_target(const Puller *p, Target *t)
 {
@@ -115,10 +96,9 @@ plan_target(const Puller *p, Target *t)
 	const TupleConversionMap *map =
 		convert_tuples_by_name(RelationGetDescr(p->node->rootResultRelInfo->ri_RelationDesc), desc);
 	List *checks = checks_of(t);
+	AttrNumber *from = palloc0(sizeof *from * (Size) t->to->n_cols);
 	bool has_whole_row;
 
-	t->columns = palloc0(sizeof *t->columns * (Size) t->to->n_cols);
-	t->sources = palloc(sizeof *t->sources * (Size) t->to->n_cols);
 	for (int i = 0; i < t->to->n_cols; i++)
 	{
 		const BifangColumnIn *c = &t->to->cols[i];
@@ -126,15 +106,15 @@ plan_target(const Puller *p, Target *t)
 
 		if (c->attnum != 0)
 		{
-			t->columns[i] = (int16) (map ? map->attrMap->attnums[c->attnum - 1] : c->attnum);
-			field = bifang_sink_field(p->input, t->columns[i]);
+			from[i] = (int16) (map ? map->attrMap->attnums[c->attnum - 1] : c->attnum);
+			field = bifang_sink_field(p->input, from[i]);
 		}
 		else if (c->field->required && c->field->write_default == NULL)
 			return;
 		if (field != NULL && (c->field->required || TupleDescAttr(desc, c->attnum - 1)->attnotnull))
 			checks = lappend(checks, test_of_null(desc, c->attnum, IS_NOT_NULL));
-		t->sources[i] = source_of(c->needs == 0 ? field : NULL, c->field->type);
 	}
+	t->columns = bifang_chunk_columns(p->input, t->to->cols, from, t->to->n_cols);
 	if (map != NULL)
 		checks = (List *) map_variable_attnos((Node *) checks, 1, 0, map->attrMap, InvalidOid,
 											  &has_whole_row);
@@ -169,42 +149,6 @@ target_of(Puller *p, ResultRelInfo *rri)
 /* ---- rows ---- */
 
 static void
-store_datum(const Puller *p, const Target *t, BifangBuffer *b, int column, int32 at, int32 row)
-{
-	const BifangColumnIn *c = &t->to->cols[column];
-	const NullableDatum d = c->attnum == 0 ? (NullableDatum){0, c->field->write_default == NULL}
-										   : bifang_sink_datum(p->input, t->columns[column], row);
-
-	bifang_in_store(c, &b->batch->cols[column], at, d.value, d.isnull, b->bytes);
-}
-
-/* Adds the first of the rows to the buffer. Defaults are computed row by row, as the executor does.
- * A row that is larger than a buffer goes through Datums, which checks its size. */
-static BfLaneRows
-fill_buffer(const Puller *p, const Target *t, BifangBuffer *b, const uint16 *rows, int32 n)
-{
-	BfLaneRows add = {t->chunk.lanes, rows, .at = b->batch->n_rows, .bytes = b->bytes};
-	const int32 fit = bf_lanes_rows_within(add.lanes, bifang_sink_lanes(p->input), rows,
-										   Min(n, BF_BATCH_ROWS - add.at), BIFANG_BUFFER_BYTES);
-	List *by_datums = NIL;
-
-	for (int i = 0; i < t->to->n_cols; i++)
-		if (t->sources[i].lane < 0 || fit == 0)
-			by_datums = lappend_int(by_datums, i);
-	for (add.n = by_datums == NIL ? fit : 0; add.n < Max(fit, 1) && !bifang_buffer_is_full(b);
-		 add.n++)
-		bifang_foreach_int (column, by_datums)
-			store_datum(p, t, b, column, add.at + add.n, rows[add.n]);
-	add.borrows = add.n < n || add.at + add.n > BF_BATCH_ROWS / 2;
-	for (int i = 0; i < t->to->n_cols && fit > 0; i++)
-		if (t->sources[i].lane >= 0 &&
-			!bf_vector_of_lanes(&t->sources[i], &add, &b->batch->cols[i]))
-			for (int32 k = 0; k < add.n; k++)
-				store_datum(p, t, b, i, add.at + k, rows[k]);
-	return add;
-}
-
-static void
 write_rows(const Puller *p, const Target *t)
 {
 	uint16 rows[BF_BATCH_ROWS];
@@ -213,11 +157,9 @@ write_rows(const Puller *p, const Target *t)
 
 	for (int32 done = 0; done < n && (b = bifang_modify_buffer(t->rri->ri_FdwState)) != NULL;)
 	{
-		MemoryContext caller = MemoryContextSwitchTo(b->row_cxt);
-		const BfLaneRows added = fill_buffer(p, t, b, rows + done, n - done);
+		const BfLaneRows added =
+			bifang_chunk_columns_fill(&t->columns, &t->chunk, b, rows + done, n - done);
 
-		MemoryContextSwitchTo(caller);
-		bifang_sink_take(p->input, added.rows, added.n);
 		bifang_modify_added(t->rri->ri_FdwState, added.n, added.borrows);
 		done += added.n;
 		if (p->node->canSetTag)

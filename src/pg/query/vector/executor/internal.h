@@ -34,6 +34,7 @@ struct BifangTopNode
 	bool is_offered;
 	bool ended;
 	void *taker;
+	bool has_all_threads; /* the consumer of its chunks needs none */
 	/* The values of bifang_printing_settings when it was built, if bifang_trusts_settings(). */
 	List *trusted;
 	bool trusts_late; /* it depends on them after the first chunk of a run too */
@@ -55,6 +56,8 @@ extern int bifang_jit_flags(const PlannedStmt *stmt);
  */
 extern Plan *
 bifang_write_input(const BifangStatement *s, const ModifyTable *modify, List **defaults);
+/* Returns a Result over the top of an export's query, or NULL if that stays as it is. */
+extern Plan *bifang_export_input(const BifangStatement *s, Plan *top);
 
 /* ---- WHERE CURRENT OF above joins (current_row.c) ---- */
 

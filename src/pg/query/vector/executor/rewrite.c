@@ -337,17 +337,28 @@ bifang_material_over(Plan *plan)
 	return material;
 }
 
+static Plan *
+rewrite_top(Plan *top, BifangNodeDemands place, bool is_exported)
+{
+	Plan *input = is_exported ? bifang_export_input(place.statement, top) : NULL;
+	BifangSubstitute *s = input != NULL ? try_substitute(input, &bifang_write_kind, place) : NULL;
+
+	return s != NULL ? finish_substitute(s) : rewrite(top, place);
+}
+
 /* A CTE comes before the subplans that read it. Parallel workers get the safe ones as they are. */
 static void
-rewrite_statement(PlannedStmt *stmt, bool scrolls)
+rewrite_statement(PlannedStmt *stmt, bool scrolls, bool is_exported)
 {
 	BifangStatement *s = bifang_statement_new(stmt);
 	Plan **top = bifang_top_of_plan(stmt);
 
-	*top = rewrite(*top,
-				   (BifangNodeDemands){s, .ordered = true,
-									   .spares_sorts = bifang_stored_order && !s->has_written_order,
-									   .settings_may_change = bifang_starts_cursor()});
+	*top = rewrite_top(
+		*top,
+		(BifangNodeDemands){s, .ordered = true,
+							.spares_sorts = bifang_stored_order && !s->has_written_order,
+							.settings_may_change = bifang_starts_cursor()},
+		is_exported);
 	if (scrolls && !ExecSupportsBackwardScan(*top))
 		*top = bifang_material_over(*top);
 	for (int id = list_length(stmt->subplans); id > 0; id--)
@@ -395,11 +406,11 @@ bifang_vectors_may_gain(const PlannedStmt *stmt)
 }
 
 PlannedStmt *
-bifang_vectors_rewrite(const PlannedStmt *planned, int eflags)
+bifang_vectors_rewrite(const PlannedStmt *planned, int eflags, bool is_exported)
 {
 	PlannedStmt *stmt = copyObjectImpl(planned);
 
-	rewrite_statement(stmt, (eflags & EXEC_FLAG_BACKWARD) != 0);
+	rewrite_statement(stmt, (eflags & EXEC_FLAG_BACKWARD) != 0, is_exported);
 	if (stmt->jitFlags != PGJIT_NONE && bifang_spare_jit)
 		stmt->jitFlags = bifang_jit_flags(stmt);
 	return stmt;
@@ -408,7 +419,7 @@ bifang_vectors_rewrite(const PlannedStmt *planned, int eflags)
 bool
 bifang_vectors_leave_candidates(const PlannedStmt *planned)
 {
-	const PlannedStmt *stmt = bifang_vectors_rewrite(planned, 0);
+	const PlannedStmt *stmt = bifang_vectors_rewrite(planned, 0, false);
 	List *plans = lcons(stmt->planTree, list_copy(stmt->subplans));
 
 	bifang_foreach (Plan, plan, plans)

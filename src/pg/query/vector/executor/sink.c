@@ -3,6 +3,7 @@
  */
 #include "pg/query/vector/executor/sink.h"
 
+#include "catalog/pg_collation.h"
 #include "optimizer/optimizer.h"
 
 #include "pg/query/vector/executor/internal.h"
@@ -74,6 +75,32 @@ bifang_sink_take(BifangTopNode *n, const uint16 *rows, int32 count)
 	n->rest.n_selected -= count;
 	if (n->node.css.ss.ps.instrument != NULL)
 		InstrUpdateTupleCount(n->node.css.ss.ps.instrument, count);
+}
+
+/* One expression that has no program sends all that are computed with it to the server. So each
+ * column is printed by itself. */
+void
+bifang_sink_make_lines(BifangTopNode *n, BfCsvStyle style)
+{
+	MemoryContext caller = MemoryContextSwitchTo(n->node.engine->cxt);
+	BifangFragment *f = n->fragment;
+	int32 *lanes = palloc((Size) style.n_fields * sizeof *lanes);
+
+	Assert(n->stream == NULL && !n->has_defaults);
+	for (int i = 0; i < style.n_fields; i++)
+	{
+		CoerceViaIO *text = makeNode(CoerceViaIO);
+
+		text->arg = list_nth(f->outputs, i);
+		text->resulttype = TEXTOID;
+		text->resultcollid = DEFAULT_COLLATION_OID;
+		text->coerceformat = COERCE_EXPLICIT_CAST;
+		text->location = -1;
+		lanes[i] = bifang_fragment_field(f, bifang_fragment_extend(f, (Expr *) text))->lane;
+	}
+	BIFANG_CALL(bf_csv_lines_new, f->op, style, lanes, &f->op);
+	n->has_all_threads = true;
+	MemoryContextSwitchTo(caller);
 }
 
 /* The executor tests a chunk again that has failed here, so a user's function would run twice. */

@@ -4,6 +4,7 @@
  * The node "Vector Write" stands below ModifyTable, and gives it rows like any other node. A table
  * that can write whole chunks takes its rows directly from the node's chunks instead. The rows that
  * it leaves still go to the executor, which converts them or raises their errors.
+ * The same node stands at the top of an export's query.
  */
 #ifndef BIFANG_PG_QUERY_VECTOR_EXECUTOR_SINK_H
 #define BIFANG_PG_QUERY_VECTOR_EXECUTOR_SINK_H
@@ -13,6 +14,7 @@
 #include "nodes/execnodes.h"
 
 #include "engine/compute/chunk.h"
+#include "engine/operator/csv_lines.h"
 #include "pg/expr/compute/form.h"
 
 typedef struct BifangTopNode BifangTopNode;
@@ -44,6 +46,12 @@ extern const BfChunk *bifang_sink_offer(BifangTopNode *n);
  * Marks the listed rows of the offered chunk as consumed, so that the executor does not get them.
  */
 extern void bifang_sink_take(BifangTopNode *n, const uint16 *rows, int32 count);
+
+/*
+ * Before the first row, replaces the node's chunks by those of one lane, which has the first
+ * columns as lines of CSV. The executor must get no row then.
+ */
+extern void bifang_sink_make_lines(BifangTopNode *n, BfCsvStyle style);
 
 /* Compiles conditions over the columns. Returns NULL if only the executor can test them. */
 extern BifangChunkTest *bifang_sink_test(BifangTopNode *n, List *conditions);

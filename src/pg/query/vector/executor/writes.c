@@ -1,6 +1,6 @@
 /*
- * pg/query/vector/executor/writes.c: puts the input of a statement that writes a lake table on
- * vectors, below one more node; see sink.h.
+ * pg/query/vector/executor/writes.c: puts the input of a statement that writes a lake table, or of
+ * an export, on vectors, below one more node; see sink.h.
  */
 #include "pg/query/vector/executor/internal.h"
 
@@ -62,18 +62,11 @@ is_generator(const Expr *e)
 		   (call->args == NIL || bifang_constant(linitial(call->args)) != NULL);
 }
 
-Plan *
-bifang_write_input(const BifangStatement *s, const ModifyTable *modify, List **defaults)
+static Plan *
+result_over(Plan *input)
 {
-	Plan *input;
-	Result *node;
+	Result *node = makeNode(Result);
 
-	if (!bifang_enable_batch_load || outerPlan(modify)->total_cost < BIFANG_VECTOR_COST_MIN ||
-		!gains(s->stmt, modify))
-		return NULL;
-	input = copyObjectImpl(outerPlan(modify));
-	drop_rechecks(input);
-	node = makeNode(Result);
 	node->plan = *input;
 	node->plan.type = T_Result;
 	node->plan.targetlist = node->plan.qual = node->plan.initPlan = NIL;
@@ -85,9 +78,41 @@ bifang_write_input(const BifangStatement *s, const ModifyTable *modify, List **d
 
 		to->expr = bifang_custom_column(OUTER_VAR, from);
 		node->plan.targetlist = lappend(node->plan.targetlist, to);
+	}
+	return &node->plan;
+}
+
+Plan *
+bifang_write_input(const BifangStatement *s, const ModifyTable *modify, List **defaults)
+{
+	Plan *input;
+	Plan *result;
+
+	if (!bifang_enable_batch_load || outerPlan(modify)->total_cost < BIFANG_VECTOR_COST_MIN ||
+		!gains(s->stmt, modify))
+		return NULL;
+	input = copyObjectImpl(outerPlan(modify));
+	drop_rechecks(input);
+	result = result_over(input);
+	bifang_foreach (TargetEntry, from, input->targetlist)
+	{
 		*defaults = lappend(*defaults, is_generator(from->expr) ? from->expr : NULL);
 		if (llast(*defaults) != NULL)
 			from->expr = bifang_null_like(from->expr);
 	}
-	return bifang_plan_has_effects(s, input) ? NULL : &node->plan;
+	return bifang_plan_has_effects(s, input) ? NULL : result;
+}
+
+/* Values are printed ahead, so no function of the query may change how they are printed. */
+Plan *
+bifang_export_input(const BifangStatement *s, Plan *top)
+{
+	const PlannedStmt *stmt = s->stmt;
+
+	if (!bifang_enable_batch_load || stmt->commandType != CMD_SELECT || stmt->rowMarks != NIL ||
+		stmt->hasModifyingCTE || stmt->parallelModeNeeded || s->whole.has_effects ||
+		s->whole.has_volatile_init_plan || s->whole.may_set_settings || s->whole.sets_settings ||
+		top->targetlist == NIL)
+		return NULL;
+	return result_over(top);
 }
