@@ -9,6 +9,7 @@
 
 #include "base/ascii.h"
 #include "read/flat/plain.h"
+#include "vec/fill.h"
 
 #define SEPARATOR_HINT \
 	"Set option \"decimal_separator\" of the column or of the table to '.' or ','."
@@ -449,17 +450,6 @@ put_formatted_date(BfiFlatColumn *c, BfView text, int32_t row, BfError *err)
 	return status;
 }
 
-BfStatus
-bfi_flat_put_member(BfiFlatColumn *c, int32_t row, BfError *err)
-{
-	if (c->node != NULL && c->node->kind == BF_JSON_STRING && c->shortcut != BFI_AS_TEXT &&
-		c->put.field->type.kind != BF_KIND_JSON && c->options->null_words != NULL &&
-		bf_flat_list_has(c->options->null_words, text_of(c)))
-		c->node = NULL;
-	return has_date_format(c) && text_of(c).len > 0 ? put_formatted_date(c, text_of(c), row, err)
-													: put_checked(c, row, err);
-}
-
 /* ---- numbers ---- */
 
 /* Only against an option is a number a bad record. */
@@ -636,4 +626,48 @@ bfi_flat_put_text(BfiFlatColumn *c, BfView text, int32_t row, BfError *err)
 		BF_TRY(bfi_literal_visit(c, c->literal, respell_part, &text, err));
 	return c->shortcut == BFI_AS_NUMBER ? put_spelled_number(c, text, row, err)
 										: decode(c, text, row, err);
+}
+
+/* ---- members ---- */
+
+/* A column without options of its own takes a plain scalar of its kind as it stands. */
+static inline bool
+put_plain_member(const BfiFlatColumn *c, int32_t row)
+{
+	const BfJsonNode *n = c->node;
+	const BfField *f = c->put.field;
+	BfiPlainNumber number;
+	BfView text;
+
+	if (n == NULL || f->n_children > 0 || c->member.path != NULL ||
+		c->member.unit != BF_UNIT_NONE || c->literal->content != BF_FLAT_AS_TYPED ||
+		c->put.source->has_bad_text)
+		return false;
+	bf_fill_begin(c->put.vector, row, true);
+	if (n->kind == BF_JSON_NUMBER)
+		return c->shortcut == BFI_AS_NUMBER && bfi_plain_number(n->text, '.', &number) &&
+			   bfi_plain_store_number(number, c->put.vector, row);
+	if (n->kind != BF_JSON_STRING)
+		return f->type.kind == BF_KIND_BOOL &&
+			   bfi_plain_boolean(n->text, &c->put.vector->data.u8[row]);
+	text = (BfView){n->text.ptr + 1, n->text.len - 2};
+	if (c->shortcut == BFI_AS_TIME)
+		return !has_date_format(c) && put_plain_time(c, text, row);
+	if (c->shortcut != BFI_AS_TEXT || memchr(text.ptr, '\\', text.len) != NULL)
+		return false;
+	c->put.vector->data.view[row] = text;
+	return true;
+}
+
+BfStatus
+bfi_flat_put_member(BfiFlatColumn *c, int32_t row, BfError *err)
+{
+	if (c->node != NULL && c->node->kind == BF_JSON_STRING && c->shortcut != BFI_AS_TEXT &&
+		c->put.field->type.kind != BF_KIND_JSON && c->options->null_words != NULL &&
+		bf_flat_list_has(c->options->null_words, text_of(c)))
+		c->node = NULL;
+	if (put_plain_member(c, row))
+		return BF_OK;
+	return has_date_format(c) && text_of(c).len > 0 ? put_formatted_date(c, text_of(c), row, err)
+													: put_checked(c, row, err);
 }

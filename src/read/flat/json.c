@@ -20,7 +20,8 @@
 static bool
 is_called(const BfJsonNode *m, BfView name)
 {
-	return m->name.len == name.len && memcmp(m->name.ptr, name.ptr, name.len) == 0;
+	return m->name.len == name.len && (name.len == 0 || *m->name.ptr == *name.ptr) &&
+		   memcmp(m->name.ptr, name.ptr, name.len) == 0;
 }
 
 static BfView
@@ -300,6 +301,17 @@ refuse_token(BfFlatFile *f, BfError *err)
 	return refuse_syntax(f, f->in.pos, err);
 }
 
+/* Valid JSON has no zero byte. The window's padding lets the last word reach beyond the text. */
+static bool
+is_surely_ascii(BfView json)
+{
+	uint64_t all = 0;
+
+	for (uint32_t i = 0; i < json.len; i += 8)
+		all |= bf_load64le(json.ptr + i);
+	return (all & UINT64_C(0x8080808080808080)) == 0;
+}
+
 BfStatus
 bfi_json_next(BfFlatFile *f, bool *found, BfError *err)
 {
@@ -331,7 +343,8 @@ bfi_json_next(BfFlatFile *f, bool *found, BfError *err)
 	f->place = f->place == BFI_JSON_OUTSIDE ? f->place : BFI_JSON_AFTER_ELEMENT;
 	if (!in->options->checks_text)
 		mend_escapes(in, text);
-	bad = in->options->checks_text ? bfi_input_bad_text(in, text, err) : NULL;
+	bad = in->options->checks_text && !is_surely_ascii(text) ? bfi_input_bad_text(in, text, err)
+															 : NULL;
 	return bad != NULL ? bfi_record_blame(f, text.ptr, bad, err) : BF_OK;
 }
 

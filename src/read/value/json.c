@@ -2,6 +2,7 @@
 #include "read/value/internal.h"
 
 #include "base/ascii.h"
+#include "base/json_tokens.h"
 
 #define DEPTH_MAX 128
 #define ESCAPES "\"\\/bfnrt"
@@ -83,14 +84,12 @@ take_unit(BfCursor *c)
 static bool
 take_string(BfCursor *c)
 {
-	while (c->pos < c->end)
+	while ((c->pos = bf_json_plain_run(c->pos, c->end)) < c->end)
 	{
 		uint8_t b = *c->pos++;
 
 		if (b == '"' || b < 0x20)
 			return b == '"';
-		if (b != '\\')
-			continue;
 		if (take(c, "u")
 				? take_unit(c) < 0
 				: c->pos == c->end || memchr(ESCAPES, *c->pos++, sizeof ESCAPES - 1) == NULL)
@@ -187,6 +186,48 @@ take_token(BfCursor *c, BfJsonKind *kind)
 	return n > 0 || take(c, "NaN") || take(c, "Infinity") || take(c, "-Infinity");
 }
 
+/*
+ * A shortcut for members whose names have no escape and whose values are scalars. It takes as many
+ * as there are and the buffer has room for, and stops before the comma or brace behind the last.
+ * Returns false if it has taken none.
+ */
+static bool
+take_plain_members(BfCursor *c, BfBuffer *nodes)
+{
+	const uint8_t *const end = c->end;
+	const uint8_t *p = c->pos;
+	const uint8_t *taken = NULL;
+	size_t len = nodes->len;
+
+	for (uint8_t next = ','; next == ',' && nodes->cap - len >= sizeof(BfJsonNode); p++)
+	{
+		BfJsonNode *n = (BfJsonNode *) (void *) (nodes->data + len);
+		const uint8_t *start;
+		BfJsonNode token;
+
+		if (bf_json_peek(&p, end) != '"' ||
+			(p = bf_json_string_token(p, end, false, &token)) == NULL ||
+			token.kind != BF_JSON_STRING || bf_json_peek(&p, end) != ':')
+			break;
+		n->name = token.text;
+		p++;
+		next = bf_json_peek(&p, end);
+		if ((p = bf_json_scalar_token(next, start = p, end, false, &token)) == NULL)
+			break;
+		n->text = (BfView){start, (uint32_t) (p - start)};
+		n->kind = token.kind == BF_JSON_ESCAPED ? BF_JSON_STRING : token.kind;
+		n->n_nodes = 1;
+		next = bf_json_peek(&p, end);
+		if (next != ',' && next != '}')
+			break;
+		taken = p;
+		len += sizeof *n;
+	}
+	nodes->len = len;
+	c->pos = taken != NULL ? taken : c->pos;
+	return taken != NULL;
+}
+
 static BfStatus
 parse_value(BfArena *a, BfCursor *c, BfView name, int depth, BfBuffer *nodes, BfError *err)
 {
@@ -206,6 +247,8 @@ parse_value(BfArena *a, BfCursor *c, BfView name, int depth, BfBuffer *nodes, Bf
 			 first = false)
 		{
 			EXPECT(c, first || take(c, ","), err);
+			if (node.kind == BF_JSON_OBJECT && depth < DEPTH_MAX && take_plain_members(c, nodes))
+				continue;
 			if (node.kind == BF_JSON_OBJECT)
 				BF_TRY(parse_name(a, c, &name, err));
 			BF_TRY(parse_value(a, c, name, depth + 1, nodes, err));
