@@ -5,6 +5,9 @@
 
 #include "engine/pipeline/internal.h"
 
+#define NAP_US 100
+#define US_PER_SECOND 1000000
+
 int32_t
 bf_work_start(BfThreadPool *p, int32_t n, BfWorkFn fn, void *arg)
 {
@@ -44,6 +47,19 @@ bf_work_cancel(BfThreadPool *p)
 {
 	bfi_pool_join_threads(p);
 	p->plain = (BfiPlainWork){0};
+}
+
+void
+bf_work_nap(const BfHost *host)
+{
+	const int64_t until_us = host->now_us(host) + NAP_US;
+	const struct timespec until = {until_us / US_PER_SECOND, until_us % US_PER_SECOND * 1000};
+	pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+	pthread_cond_t never = PTHREAD_COND_INITIALIZER;
+
+	pthread_mutex_lock(&lock);
+	pthread_cond_timedwait(&never, &lock, &until);
+	pthread_mutex_unlock(&lock);
 }
 
 void

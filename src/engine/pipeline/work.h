@@ -6,7 +6,7 @@
  * one list, and the owner must call the function too, with the number 0, before it waits.
  *
  * On a thread, the function may use the host's memory, clock, random bytes and `cancelled`, but
- * not bf_owner_call. All functions here are for the owner's thread.
+ * not bf_owner_call. The other functions are for the owner's thread.
  *
  *   idle --bf_work_start--> busy --bf_work_wait or bf_work_cancel--> idle
  */
@@ -32,6 +32,8 @@ extern void bf_work_wait(BfThreadPool *p);
  * may be idle.
  */
 extern void bf_work_cancel(BfThreadPool *p);
+/* Sleeps for a moment. Any thread may call it, while another is making its next item. */
+extern void bf_work_nap(const BfHost *host);
 
 /*
  * Calls fn on up to n threads at once, number 0 on the caller's thread, and waits for all of them.

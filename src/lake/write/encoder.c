@@ -33,6 +33,7 @@ struct BfEncoder
 	Chunk *filling;
 	BfParquetWriter *busy; /* the writer that encodes the other chunk; NULL if that is empty */
 	int32_t n_threads;	   /* beside the caller's */
+	int32_t n_columns;
 	BfThreadPool *pool;
 };
 
@@ -56,8 +57,8 @@ bf_encoder_new(BfArena *a, BfDataFiles *files, const BfDataFilesWhat *what, int3
 	e->chunk_bytes = (size_t) smaller(CHUNK_BYTES_MAX, least / CHUNKS_IN_GROUP);
 	e->chunk_rows = smaller(CHUNK_ROWS_MAX, what->parquet->row_group_rows / CHUNKS_IN_GROUP);
 	e->filling = e->chunks;
-	e->n_threads =
-		(int32_t) smaller(smaller(n_threads, BF_PARQUET_LANES_MAX - 1), what->schema->n_fields);
+	e->n_threads = (int32_t) smaller(n_threads, BF_PARQUET_LANES_MAX - 1);
+	e->n_columns = what->schema->n_fields;
 	BF_NEW_RAW(a, e->chunks[0].bytes, e->chunk_bytes, err);
 	BF_NEW_RAW(a, e->chunks[1].bytes, e->chunk_bytes, err);
 	*out = e;
@@ -73,6 +74,14 @@ bf_encoder_of_writer(BfArena *a, BfParquetWriter *w, const BfDataFilesWhat *what
 	return BF_OK;
 }
 
+/* Each column is work for a thread, and so is each page of a wide one. */
+static int32_t
+threads_for(const BfEncoder *e, size_t bytes)
+{
+	return (int32_t) smaller(
+		e->n_threads, e->n_columns + (int64_t) (bytes / bf_parquet_write_defaults.page_bytes));
+}
+
 static BfStatus
 share(BfEncoder *e, const BfBatch *const *batches, int32_t n, BfError *err)
 {
@@ -83,9 +92,12 @@ share(BfEncoder *e, const BfBatch *const *batches, int32_t n, BfError *err)
 }
 
 static void
-help(void *writer, int32_t lane)
+help(void *encoder, int32_t lane)
 {
-	bf_parquet_writer_help(writer, lane);
+	const BfEncoder *e = encoder;
+
+	while (bf_parquet_writer_help(e->busy, lane) && !e->host->cancelled(e->host))
+		bf_work_nap(e->host);
 }
 
 static BfStatus
@@ -95,7 +107,7 @@ finish_chunk(BfEncoder *e, BfError *err)
 
 	if (w == NULL)
 		return BF_OK;
-	bf_parquet_writer_help(w, 0);
+	help(e, 0);
 	bf_work_wait(e->pool);
 	e->busy = NULL;
 	BF_TRY(bf_parquet_writer_gather(w, err));
@@ -113,7 +125,7 @@ start_chunk(BfEncoder *e, BfError *err)
 	BF_TRY(share(e, full->batches, full->n, err));
 	/* A thread is not worth a few rows, as many small partitions have them. */
 	if (full->n > 1)
-		(void) bf_work_start(e->pool, e->n_threads, help, e->busy);
+		(void) bf_work_start(e->pool, threads_for(e, full->used), help, e);
 	e->filling = full == e->chunks ? full + 1 : e->chunks;
 	e->filling->used = 0;
 	e->filling->rows = e->filling->n = 0;
@@ -131,14 +143,14 @@ fits(const BfEncoder *e, size_t bytes, int32_t rows)
 
 /* The batch is the caller's, and an interrupt may free it. The host's helpers hold those back. */
 static void
-help_in_place(const BfEncoder *e)
+help_in_place(BfEncoder *e, size_t bytes)
 {
 	const BfHelpers *helpers = bf_host_helpers(e->host);
 	const int32_t n =
-		helpers != NULL ? (int32_t) smaller(e->n_threads, helpers->spare(INT32_MAX)) : 0;
+		helpers != NULL ? (int32_t) smaller(threads_for(e, bytes), helpers->spare(INT32_MAX)) : 0;
 
 	if (n > 0)
-		helpers->run(e->host, n + 1, help, e->busy);
+		helpers->run(e->host, n + 1, help, e);
 }
 
 /* Encodes a batch that is not copied, because it has nested columns or very wide rows. Only the
@@ -154,7 +166,7 @@ encode_in_place(BfEncoder *e, const BfBatch *batch, BfError *err)
 		return e->files != NULL ? bf_data_files_write(e->files, batch, err)
 								: bf_parquet_writer_write(e->only, batch, err);
 	BF_TRY(share(e, &batch, 1, err));
-	help_in_place(e);
+	help_in_place(e, bf_parquet_batch_bytes(batch));
 	return finish_chunk(e, err);
 }
 

@@ -290,6 +290,33 @@ struct BfiScratch
 	uint8_t *bytes;		  /* the same for bytes that views point to */
 };
 
+/* A data page that is encoded, on its way into its chunk. */
+typedef struct BfiDataPage
+{
+	BfiColumnOut *column;
+	int32_t encoding;
+	int32_t n_levels;
+	int32_t n_rows;
+	BfCodec codec;
+	int level;
+	BfView body;		/* borrowed: repetition levels, definition levels and values */
+	size_t rep_bytes;	/* of the first */
+	size_t level_bytes; /* of the first two */
+	BfSeams seams;
+	BfiPageOut entry; /* of the page index */
+	/* Set by bfi_page_pack. */
+	BfView packed; /* borrowed: in the scratch, or a part of the body */
+	bool is_compressed;
+	uint32_t crc;
+} BfiDataPage;
+
+/* Takes encoded pages, to pack and append them later. */
+typedef struct BfiPageQueue BfiPageQueue;
+struct BfiPageQueue
+{
+	BfStatus (*put)(BfiPageQueue *q, const BfiDataPage *page, BfError *err);
+};
+
 typedef struct BfiShare BfiShare;
 
 struct BfParquetWriter
@@ -316,6 +343,7 @@ struct BfParquetWriter
 	struct BfiVariantRows *variants;   /* NULL: the schema has none */
 	struct BfiDirectoryOut *directory; /* NULL: no column has documents */
 	BfiShare *share;				   /* NULL: no threads have helped yet */
+	BfiPageQueue *page_queue;		   /* NULL: a page goes into its chunk at once */
 	bool failed;					   /* or closed */
 };
 
@@ -365,6 +393,10 @@ bfi_race(BfParquetWriter *w, BfiColumnOut *c, bool last, BfError *err) BF_MUST_C
 /* Appends a data page with c->fill's levels and `native` to the chunk. */
 extern BfStatus bfi_page_put(BfParquetWriter *w, BfiColumnOut *c, int32_t encoding,
 							 const BfiNative *native, BfError *err) BF_MUST_CHECK;
+/* Its last two steps. The first compresses, and touches only the page and the scratch. */
+extern BfStatus bfi_page_pack(BfParquetWriter *w, BfiDataPage *p, BfError *err) BF_MUST_CHECK;
+extern BfStatus
+bfi_page_append(const BfParquetWriter *w, BfiDataPage *p, BfError *err) BF_MUST_CHECK;
 /* The chunk's dictionary page, until the scratch changes; *raw: bytes that it would have if it
  * weren't compressed. */
 extern BfStatus bfi_page_dictionary_put(BfParquetWriter *w, BfiColumnOut *c, BfView *header,

@@ -94,28 +94,27 @@ put_body(BfParquetWriter *w, const BfiColumnOut *c, int32_t encoding, const BfiN
 }
 
 static void
-put_header_v1(BfiThriftOut *t, const BfiFill *f, int32_t encoding)
+put_header_v1(BfiThriftOut *t, const BfiDataPage *p)
 {
 	bfi_put_struct(t, 5);
-	bfi_put_i32(t, 1, f->n_levels);
-	bfi_put_i32(t, 2, encoding);
+	bfi_put_i32(t, 1, p->n_levels);
+	bfi_put_i32(t, 2, p->encoding);
 	bfi_put_i32(t, 3, BFI_RLE);
 	bfi_put_i32(t, 4, BFI_RLE);
 	bfi_put_struct_end(t);
 }
 
 static void
-put_header_v2(BfiThriftOut *t, const BfiFill *f, int32_t encoding, size_t reps, size_t defs,
-			  bool compressed)
+put_header_v2(BfiThriftOut *t, const BfiDataPage *p)
 {
 	bfi_put_struct(t, 8);
-	bfi_put_i32(t, 1, f->n_levels);
-	bfi_put_i32(t, 2, f->n_levels - f->n_values);
-	bfi_put_i32(t, 3, f->n_rows);
-	bfi_put_i32(t, 4, encoding);
-	bfi_put_i32(t, 5, (int32_t) defs);
-	bfi_put_i32(t, 6, (int32_t) reps);
-	bfi_put_bool(t, 7, compressed);
+	bfi_put_i32(t, 1, p->n_levels);
+	bfi_put_i32(t, 2, (int32_t) p->entry.n_nulls);
+	bfi_put_i32(t, 3, p->n_rows);
+	bfi_put_i32(t, 4, p->encoding);
+	bfi_put_i32(t, 5, (int32_t) (p->level_bytes - p->rep_bytes));
+	bfi_put_i32(t, 6, (int32_t) p->rep_bytes);
+	bfi_put_bool(t, 7, p->is_compressed);
 	bfi_put_struct_end(t);
 }
 
@@ -142,67 +141,89 @@ count_encoding(BfiChunkOut *k, int32_t encoding)
 	k->encoded[k->n_encoded++] = (BfiEncoded){encoding, 1};
 }
 
-static BfStatus
-index_page(const BfParquetWriter *w, BfiColumnOut *c, size_t offset, BfError *err)
+static BfiPageOut
+index_entry(const BfParquetWriter *w, const BfiColumnOut *c)
 {
 	const BfiFill *f = &c->fill;
-	BfiPageOut page = {.offset = (int64_t) offset,
-					   .first_row = c->chunk.n_rows,
+	BfiPageOut page = {.first_row = c->chunk.n_rows,
 					   .n_nulls = f->n_levels - f->n_values,
 					   .n_nans = f->range.nans,
-					   .bytes = (int32_t) (c->chunk.pages->len - offset),
 					   .only_nulls = f->n_values == 0,
 					   .low = f->range.min,
 					   .high = f->range.max};
 
 	bfi_range_bounds(c->leaf, &f->range, w->options.bound_bytes, &page.min, &page.max);
-	return bf_buffer_append(c->chunk.index, &page, sizeof page, err);
+	return page;
+}
+
+/* What stays uncompressed at the beginning of the body. */
+static BfView
+bare_levels(const BfParquetWriter *w, const BfiDataPage *p)
+{
+	return (BfView){p->body.ptr, w->options.page_version == 1 ? 0 : (uint32_t) p->level_bytes};
+}
+
+BfStatus
+bfi_page_pack(BfParquetWriter *w, BfiDataPage *p, BfError *err)
+{
+	const BfView levels = bare_levels(w, p);
+	const BfView values = {p->body.ptr + levels.len, p->body.len - levels.len};
+
+	w->scratch.seams = p->seams;
+	BF_TRY(bfi_page_compress(w, p->codec, p->level, values, levels.len, &p->packed, err));
+	if (w->options.page_version != 1 && p->packed.len >= values.len)
+		p->packed = values;
+	p->is_compressed = p->packed.ptr != values.ptr;
+	if (w->options.checksums)
+		p->crc = bf_crc32_extend(bf_crc32(levels.ptr, levels.len), p->packed.ptr, p->packed.len);
+	return BF_OK;
+}
+
+BfStatus
+bfi_page_append(const BfParquetWriter *w, BfiDataPage *p, BfError *err)
+{
+	BfiChunkOut *k = &p->column->chunk;
+	const bool v1 = w->options.page_version == 1;
+	const BfView levels = bare_levels(w, p);
+	const size_t start = k->pages->len;
+	BfiThriftOut t;
+
+	bfi_thrift_begin(&t, k->pages, err);
+	put_sizes(&t, v1 ? BFI_PAGE_DATA : BFI_PAGE_DATA_V2, p->body.len, levels.len + p->packed.len,
+			  w->options.checksums, p->crc);
+	(v1 ? put_header_v1 : put_header_v2)(&t, p);
+	BF_TRY(bfi_thrift_end(&t));
+	k->uncompressed += (int64_t) (k->pages->len - start + p->body.len);
+	BF_TRY(bf_buffer_append(k->pages, levels.ptr, levels.len, err));
+	BF_TRY(bf_buffer_append(k->pages, p->packed.ptr, p->packed.len, err));
+	p->entry.offset = (int64_t) start;
+	p->entry.bytes = (int32_t) (k->pages->len - start);
+	return bf_buffer_append(k->index, &p->entry, sizeof p->entry, err);
 }
 
 BfStatus
 bfi_page_put(BfParquetWriter *w, BfiColumnOut *c, int32_t encoding, const BfiNative *native,
 			 BfError *err)
 {
-	BfiChunkOut *k = &c->chunk;
-	bool v1 = w->options.page_version == 1;
-	size_t start = k->pages->len;
-	const uint8_t *body;
-	BfView levels = {NULL, 0}, values, packed;
-	size_t n_reps, n_levels, n, header;
-	BfiThriftOut t;
-	uint32_t crc = 0;
+	const BfBuffer *encoded = w->scratch.encoded;
+	BfiDataPage p = {c,
+					 encoding,
+					 c->fill.n_levels,
+					 c->fill.n_rows,
+					 c->chunk.codec,
+					 c->chunk.level,
+					 .entry = index_entry(w, c)};
 
-	BF_TRY(put_body(w, c, encoding, native, &n_reps, &n_levels, err));
-	BF_ASSERT(n_reps <= n_levels && n_levels <= w->scratch.encoded->len);
-	body = w->scratch.encoded->data;
-	n = w->scratch.encoded->len;
-	if (n == 0)
-		body = (const uint8_t *) "";
-	if (!v1)
-		levels = (BfView){body, (uint32_t) n_levels};
-	values = (BfView){body + levels.len, (uint32_t) (n - levels.len)};
-	BF_TRY(bfi_page_compress(w, k->codec, k->level, values, levels.len, &packed, err));
-	if (!v1 && packed.len >= values.len)
-		packed = values;
-	if (w->options.checksums)
-	{
-		crc = bf_crc32(levels.ptr, levels.len);
-		crc = bf_crc32_extend(crc, packed.ptr, packed.len);
-	}
-	bfi_thrift_begin(&t, k->pages, err);
-	put_sizes(&t, v1 ? BFI_PAGE_DATA : BFI_PAGE_DATA_V2, n, levels.len + packed.len,
-			  w->options.checksums, crc);
-	if (v1)
-		put_header_v1(&t, &c->fill, encoding);
-	else
-		put_header_v2(&t, &c->fill, encoding, n_reps, n_levels - n_reps, packed.ptr != values.ptr);
-	BF_TRY(bfi_thrift_end(&t));
-	header = k->pages->len - start;
-	BF_TRY(bf_buffer_append(k->pages, levels.ptr, levels.len, err));
-	BF_TRY(bf_buffer_append(k->pages, packed.ptr, packed.len, err));
-	k->uncompressed += (int64_t) (header + n);
-	count_encoding(k, encoding);
-	return index_page(w, c, start, err);
+	BF_TRY(put_body(w, c, encoding, native, &p.rep_bytes, &p.level_bytes, err));
+	BF_ASSERT(p.rep_bytes <= p.level_bytes && p.level_bytes <= encoded->len);
+	p.body =
+		(BfView){encoded->len > 0 ? encoded->data : (const uint8_t *) "", (uint32_t) encoded->len};
+	p.seams = w->scratch.seams;
+	count_encoding(&c->chunk, encoding);
+	if (w->page_queue != NULL)
+		return w->page_queue->put(w->page_queue, &p, err);
+	BF_TRY(bfi_page_pack(w, &p, err));
+	return bfi_page_append(w, &p, err);
 }
 
 BfStatus

@@ -4,6 +4,10 @@
  * Columns have nothing in common but the writer's scratch space and its count of rows. So each
  * thread works with a copy of the writer that has a scratch space of its own, and takes one column
  * after the other through all batches. The columns with the most bytes go first.
+ *
+ * A column with more than a thread's part of the bytes would set the pace. Its thread only encodes
+ * its pages, and queues them. Any thread without a column compresses them, and they go into their
+ * chunk in order when all threads have ended.
  */
 #include <stdatomic.h>
 
@@ -12,9 +16,23 @@
 #include "vec/bits.h"
 
 #define LANE_BYTES_MAX ((size_t) 1 << 32)
+/* Pages beyond these are compressed by their own thread. */
+#define QUEUED_PAGES_MAX 256
+
+typedef struct Page
+{
+	BfiDataPage page;
+	struct Page *next; /* from the same lane */
+} Page;
 
 typedef struct Lane
 {
+	BfiPageQueue queue;	  /* first: it stands for the whole */
+	BfParquetWriter *own; /* the writer's copy, while a thread works here */
+	BfArena
+		*pages;	 /* owned by `arena`; has the pages that wait, and what this lane has compressed */
+	Page *first; /* of the pages that this lane has encoded */
+	Page **end;
 	BfArena *arena; /* owned; arenas of one tree must not be used by two threads */
 	BfiScratch scratch;
 	BfiShred *shred;
@@ -26,6 +44,7 @@ typedef struct Task
 	int32_t column;
 	int32_t leaf; /* the first of the column */
 	size_t bytes;
+	bool is_wide;
 } Task;
 
 struct BfiShare
@@ -37,6 +56,10 @@ struct BfiShare
 	int64_t expected_rows;
 	Task *tasks;
 	atomic_int next_task;
+	atomic_int n_wide;	 /* columns that are being encoded, or have yet to be */
+	atomic_int n_queued; /* may exceed the queue's length */
+	atomic_int n_taken;
+	Page *_Atomic queued[QUEUED_PAGES_MAX];
 	Lane lanes[BF_PARQUET_LANES_MAX];
 };
 
@@ -49,6 +72,80 @@ free_lanes(void *arg)
 		if (s->lanes[i].arena != NULL)
 			bf_arena_free(s->lanes[i].arena);
 }
+
+/* ---- the pages of wide columns ---- */
+
+static BfStatus
+pack_page(Lane *l, BfiDataPage *p, BfError *err)
+{
+	BF_TRY(bfi_page_pack(l->own, p, err));
+	if (p->is_compressed)
+		BF_TRY_PTR(l->pages, p->packed.ptr, bf_arena_memdup(l->pages, p->packed.ptr, p->packed.len),
+				   err);
+	return BF_OK;
+}
+
+static BfStatus
+queue_page(BfiPageQueue *q, const BfiDataPage *page, BfError *err)
+{
+	Lane *l = (Lane *) (void *) q;
+	BfiShare *s = l->own->share;
+	Page *p;
+	int at;
+
+	BF_NEW(l->pages, p, 1, err);
+	p->page = *page;
+	BF_TRY_PTR(l->pages, p->page.body.ptr,
+			   bf_arena_memdup(l->pages, page->body.ptr, page->body.len), err);
+	*l->end = p;
+	l->end = &p->next;
+	at = atomic_fetch_add(&s->n_queued, 1);
+	if (at >= QUEUED_PAGES_MAX)
+		return pack_page(l, &p->page, err);
+	atomic_store(&s->queued[at], p);
+	return BF_OK;
+}
+
+/* Returns NULL if no page waits now. */
+static Page *
+take_page(BfiShare *s)
+{
+	int at = atomic_load(&s->n_taken);
+	Page *p;
+
+	do
+		p = at < QUEUED_PAGES_MAX ? atomic_load(&s->queued[at]) : NULL;
+	while (p != NULL && !atomic_compare_exchange_weak(&s->n_taken, &at, at + 1));
+	return p;
+}
+
+static BfStatus
+append_pages(const BfParquetWriter *w, Lane *l, BfError *err)
+{
+	for (Page *p = l->first; p != NULL; p = p->next)
+	{
+		BF_NEVER(err, p->page.packed.ptr == NULL);
+		BF_TRY(bfi_page_append(w, &p->page, err));
+	}
+	l->first = NULL;
+	return BF_OK;
+}
+
+static void
+clear_pages(BfiShare *s, int32_t n_lanes)
+{
+	for (Lane *l = s->lanes; l < s->lanes + n_lanes; l++)
+	{
+		bf_arena_reset(l->pages);
+		l->end = &l->first;
+	}
+	for (int i = 0; i < QUEUED_PAGES_MAX; i++)
+		atomic_store(&s->queued[i], NULL);
+	atomic_store(&s->n_queued, 0);
+	atomic_store(&s->n_taken, 0);
+}
+
+/* ---- lanes and columns ---- */
 
 static BfStatus
 make_lanes(BfParquetWriter *w, int32_t n_lanes, BfError *err)
@@ -68,6 +165,8 @@ make_lanes(BfParquetWriter *w, int32_t n_lanes, BfError *err)
 				   bf_arena_new(bf_arena_host(w->arena), "Parquet lane", LANE_BYTES_MAX), err);
 		BF_TRY(bfi_scratch_new(l->arena, &l->scratch, err));
 		BF_TRY(bfi_shred_new(l->arena, &l->shred, err));
+		BF_TRY(bf_arena_child(l->arena, "Parquet pages", LANE_BYTES_MAX, &l->pages, err));
+		l->queue.put = queue_page;
 	}
 	return BF_OK;
 }
@@ -105,10 +204,11 @@ bf_parquet_batch_bytes(const BfBatch *batch)
 
 /* Returns the bytes of all values. */
 static size_t
-make_tasks(const BfParquetWriter *w, BfiShare *s)
+make_tasks(const BfParquetWriter *w, BfiShare *s, int32_t n_lanes)
 {
 	size_t all = 0;
 	int32_t leaf = 0;
+	int32_t n_wide = 0;
 
 	s->text_bytes = 0;
 	for (int32_t c = 0; c < w->schema->n_fields; c++)
@@ -125,6 +225,10 @@ make_tasks(const BfParquetWriter *w, BfiShare *s)
 		all += task->bytes;
 	}
 	bf_sort(s->tasks, (size_t) w->schema->n_fields, sizeof *s->tasks, compare_tasks);
+	for (; n_wide < w->schema->n_fields && s->tasks[n_wide].bytes > all / (size_t) n_lanes;
+		 n_wide++)
+		s->tasks[n_wide].is_wide = true;
+	atomic_store(&s->n_wide, n_wide);
 	return all;
 }
 
@@ -162,7 +266,8 @@ bf_parquet_writer_share(BfParquetWriter *w, const BfBatch *const *batches, int32
 	w->share->batches = batches;
 	w->share->n_batches = n_batches;
 	w->share->rows = rows;
-	w->share->expected_rows = expected_rows(w, rows, make_tasks(w, w->share));
+	w->share->expected_rows = expected_rows(w, rows, make_tasks(w, w->share, n_lanes));
+	clear_pages(w->share, n_lanes);
 	atomic_store(&w->share->next_task, 0);
 	return BF_OK;
 }
@@ -190,14 +295,17 @@ write_column(BfParquetWriter *own, const BfiShare *s, const Task *task, BfError 
 	return BF_OK;
 }
 
-void
+bool
 bf_parquet_writer_help(const BfParquetWriter *w, int32_t lane)
 {
 	BfiShare *s = w->share;
 	Lane *l = &s->lanes[lane];
 	BfParquetWriter own = *w;
+	bool may_get_pages;
+	Page *p;
 	int at;
 
+	l->own = &own;
 	own.arena = l->arena;
 	own.scratch = l->scratch;
 	own.shred = l->shred;
@@ -205,14 +313,24 @@ bf_parquet_writer_help(const BfParquetWriter *w, int32_t lane)
 	own.checks_sizes = true;
 	while (l->error.code == BF_OK &&
 		   (at = atomic_fetch_add(&s->next_task, 1)) < w->schema->n_fields)
+	{
+		own.page_queue = s->tasks[at].is_wide ? &l->queue : NULL;
 		if (write_column(&own, s, &s->tasks[at], &l->error) != BF_OK)
 			(void) bf_error_column(&l->error, w->schema->fields[s->tasks[at].column].name);
+		atomic_fetch_sub(&s->n_wide, s->tasks[at].is_wide);
+	}
+	may_get_pages = atomic_load(&s->n_wide) > 0;
+	while (l->error.code == BF_OK && (p = take_page(s)) != NULL)
+		if (bf_check_cancel(bf_arena_host(l->arena), &l->error) == BF_OK)
+			(void) pack_page(l, &p->page, &l->error);
+	l->own = NULL;
+	return may_get_pages && l->error.code == BF_OK;
 }
 
 BfStatus
 bf_parquet_writer_gather(BfParquetWriter *w, BfError *err)
 {
-	const BfiShare *s = w->share;
+	BfiShare *s = w->share;
 
 	for (int32_t i = 0; i < BF_PARQUET_LANES_MAX; i++)
 		if (s->lanes[i].error.code != BF_OK)
@@ -221,6 +339,8 @@ bf_parquet_writer_gather(BfParquetWriter *w, BfError *err)
 			return err->code;
 		}
 	BF_NEVER(err, atomic_load(&s->next_task) < w->schema->n_fields);
+	for (int32_t i = 0; i < BF_PARQUET_LANES_MAX; i++)
+		BF_TRY(append_pages(w, &s->lanes[i], err));
 	w->rows += s->rows;
 	w->group_rows += s->rows;
 	w->group_bytes += s->text_bytes;

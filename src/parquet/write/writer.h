@@ -104,7 +104,8 @@ extern BfStatus
 bf_parquet_writer_write(BfParquetWriter *w, const BfBatch *batch, BfError *err) BF_MUST_CHECK;
 
 /*
- * The same for several batches without variants, with threads that take a column each:
+ * The same for several batches without variants, with threads that take a column each, and
+ * share the pages of a wide one:
  *
  *     bf_parquet_writer_share(w, batches, n, lanes, err)
  *     bf_parquet_writer_help(w, lane)     on any threads, at least one, each with its own lane
@@ -118,7 +119,9 @@ bf_parquet_writer_write(BfParquetWriter *w, const BfBatch *batch, BfError *err) 
 extern BfStatus
 bf_parquet_writer_share(BfParquetWriter *w, const BfBatch *const *batches, int32_t n_batches,
 						int32_t n_lanes, BfError *err) BF_MUST_CHECK;
-extern void bf_parquet_writer_help(const BfParquetWriter *w, int32_t lane);
+/* Returns true if another thread may yet leave work. Calling it again then is useful, but optional.
+ */
+extern bool bf_parquet_writer_help(const BfParquetWriter *w, int32_t lane);
 extern BfStatus bf_parquet_writer_gather(BfParquetWriter *w, BfError *err) BF_MUST_CHECK;
 /* Returns the bytes of the batch's texts and lists, which a row group would have to take at once.
  */
