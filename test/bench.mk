@@ -72,6 +72,10 @@ bench-peers: stage ## TPC-H and web queries beside DuckDB, ClickHouse and Hyper 
 bench-cores: stage ## Queries, loads and compaction beside DuckDB on 16 cores, which are simulated if need be (ARGS=--help)
 	@mkdir -p build/bench; BI=cores bash -o pipefail -c "test/bench/bi.sh $(ARGS) | tee build/bench/bi_cores.txt"
 
+.PHONY: bench-transfers
+bench-transfers: stage ## CSV in, JSON Lines, Parquet out and CSV out beside DuckDB (ARGS=--help)
+	@mkdir -p build/bench; BI=transfers bash -o pipefail -c "test/bench/bi.sh $(ARGS) | tee build/bench/bi_transfers.txt"
+
 .PHONY: bench-load
 bench-load: stage ## A direct load beside DuckDB's COPY, and its WAL (ROWS=5000000)
 	@test/bench/load.sh
