@@ -18,6 +18,7 @@ my @local = (
 	qw(log/rocketmq/ log/pulsar/entry_log.c read/readers/broker/kafka_start.c pg/scan/source/kafka_dir/ pg/scan/source/rocketmq/), # brokers
 	qw(read/value/zone.c pg/scan/source/values.c pg/server/storage/cache_file.c), # time zones, schemas and the cache
 	qw(pg/server/storage/local_cache.c pg/catalog/log/segment_cache.c), # the log's cache
+	qw(pg/dml/load/csv.c pg/dml/unload/csv.c), # the file of COPY, which pg/ddl/utility/staging.c has put in the place of a URI
 	qw(pg/server/net.c pg/server/threads.c pg/table/owner/node.c rest/program/files.c)); # certificates and the like
 
 # Code that also meets URIs and tells them apart, with its number of calls for local paths. A new call needs a look.

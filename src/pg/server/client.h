@@ -1,8 +1,5 @@
 /*
- * pg/server/client.h: the server's functions that read the client's messages.
- *
- * They are those of libpq/libpq.h. That header needs the headers of GSSAPI and OpenSSL, which the
- * server's packages do not bring.
+ * pg/server/client.h: reads the data that a client sends for a COPY FROM STDIN.
  */
 #ifndef BIFANG_PG_SERVER_CLIENT_H
 #define BIFANG_PG_SERVER_CLIENT_H
@@ -10,22 +7,16 @@
 #include "postgres.h"
 
 #include "lib/stringinfo.h"
-#include "storage/latch.h"
 
-#define BIFANG_SMALL_MESSAGE_BYTES 10000
-#define BIFANG_LARGE_MESSAGE_BYTES ((int) MaxAllocSize - 1)
-/* The socket's position in FeBeWaitSet. */
-#define BIFANG_CLIENT_SOCKET_EVENT 0
+/* The type of the protocol's message CopyData. */
+#define BIFANG_COPY_DATA 'd'
 
-extern PGDLLIMPORT WaitEventSet *FeBeWaitSet;
-
-extern void pq_startmsgread(void);
-extern void pq_endmsgread(void);
-extern int pq_peekbyte(void);
-extern int pq_getbyte(void);
-extern int pq_getmessage(StringInfo s, int maxlen);
-/* A server has one of these; see bifang_client_has_buffered_data. */
-extern bool pq_buffer_has_data(void);
-extern ssize_t pq_buffer_remaining_data(void);
+/* Waits for the client's next bytes. Returns false if none come within so many milliseconds. */
+extern bool bifang_client_sends_within(int ms);
+/*
+ * Replaces `data` by the client's next piece, which may be empty. Returns false at the end. The
+ * message that ends the data stays unread, for PostgreSQL's COPY, which ends or raises its error.
+ */
+extern bool bifang_client_copy_data(StringInfo data);
 
 #endif

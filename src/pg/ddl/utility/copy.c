@@ -19,8 +19,6 @@
 #include "pg/catalog/tables/walls.h"
 #include "pg/convert/literal.h"
 #include "pg/ddl/options/table_options.h"
-#include "pg/dml/load/csv.h"
-#include "pg/dml/unload/unload.h"
 #include "pg/server/dump_script.h"
 #include "pg/server/sql.h"
 #include "pg/server/version.h"
@@ -127,39 +125,6 @@ copy_parquet(const BifangUtility *u, CopyStmt *stmt, DefElem *format)
 		bifang_utility_copy_parquet(u, stmt, bifang_format_find(PARQUET_OPTION));
 	else
 		export_parquet(u, stmt, compression);
-}
-
-/* ---- CSV ---- */
-
-static void
-pass_statement(const void *u, CopyStmt *stmt)
-{
-	bifang_utility_pass(u, stmt);
-}
-
-static bool
-load_csv(const BifangUtility *u, CopyStmt *stmt)
-{
-	const int64 rows = OidIsValid(bifang_utility_table(stmt->relation))
-						   ? bifang_csv_load(stmt, pass_statement, u)
-						   : -1;
-
-	if (rows >= 0)
-		bifang_utility_complete(u, CMDTAG_COPY, (uint64) rows);
-	return rows >= 0;
-}
-
-static bool
-unload_csv(const BifangUtility *u, CopyStmt *stmt)
-{
-	int64 rows;
-
-	if (!bifang_unload_may_take_csv(stmt))
-		return false;
-	rows = bifang_unload_csv(stmt, pass_statement, u);
-	if (rows >= 0)
-		bifang_utility_complete(u, CMDTAG_COPY, (uint64) rows);
-	return true;
 }
 
 /* ---- the statement ---- */
@@ -278,7 +243,7 @@ bifang_utility_copy(const BifangUtility *u, Node *stmt)
 								"or write Parquet.")));
 	if (bf_is_uri(path_of(copy)))
 		bifang_utility_copy_staged(u, copy);
-	else if (copy->is_from ? load_csv(u, copy) : unload_csv(u, copy))
+	else if (bifang_utility_copy_csv(u, copy))
 		return true;
 	else if (reads_ours || is_changed)
 		bifang_utility_pass(u, copy);

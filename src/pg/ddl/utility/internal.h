@@ -199,6 +199,9 @@ extern void bifang_utility_copy_parquet(const BifangUtility *u, const CopyStmt *
 
 /* Runs a COPY whose file is in an object store, through a temporary file. */
 extern void bifang_utility_copy_staged(const BifangUtility *u, CopyStmt *stmt);
+/* Runs a COPY of a local file or of the client. Returns false, without running it, if threads
+ * cannot help. See copy_csv.c. */
+extern bool bifang_utility_copy_csv(const BifangUtility *u, CopyStmt *stmt);
 /* Runs a query through COPY TO, and returns its result, which is a single number. */
 extern uint64 bifang_utility_copy_number(const BifangUtility *u, const char *query);
 

@@ -98,7 +98,8 @@ bifang_utility_copy_staged(const BifangUtility *u, CopyStmt *stmt)
 	stmt->filename = path_of(file);
 	if (stmt->is_from)
 		error_context_stack = &context;
-	bifang_utility_pass(u, stmt);
+	if (!bifang_utility_copy_csv(u, stmt))
+		bifang_utility_pass(u, stmt);
 	error_context_stack = context.previous;
 	if (!stmt->is_from)
 		upload(a, file, store, uri, piece);

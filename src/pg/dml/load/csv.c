@@ -47,7 +47,8 @@ typedef struct Copy
 	BfCopyFormat format;
 	int64 n_lines; /* that have been taken, with the header */
 
-	/* PostgreSQL's parser, and what it reads before the rest of the input. */
+	/* PostgreSQL's parser, and what it reads before the rest of the input. It goes with the
+	 * executor's memory, because EndCopyFrom would end the statement's progress. */
 	CopyFromState parser; /* NULL until it is needed */
 	int64 parser_lines;
 	BfView header;
@@ -121,22 +122,24 @@ load_rest(Copy *c)
 	TupleTableSlot *slot = ExecInitExtraTupleSlot(
 		c->estate, RelationGetDescr(c->rri->ri_RelationDesc), &TTSOpsVirtual);
 	ExprContext *econtext = GetPerTupleExprContext(c->estate);
-	MemoryContext caller;
 
 	skip_to_line(c, c->n_lines);
 	context.arg = c->parser;
 	error_context_stack = &context;
-	caller = MemoryContextSwitchTo(econtext->ecxt_per_tuple_memory);
 	for (;; report_progress(c))
 	{
+		MemoryContext caller = MemoryContextSwitchTo(econtext->ecxt_per_tuple_memory);
+		bool has_row;
+
 		CHECK_FOR_INTERRUPTS();
 		ResetExprContext(econtext);
 		ExecClearTuple(slot);
-		if (!NextCopyFrom(c->parser, econtext, slot->tts_values, slot->tts_isnull))
+		has_row = NextCopyFrom(c->parser, econtext, slot->tts_values, slot->tts_isnull);
+		MemoryContextSwitchTo(caller);
+		if (!has_row)
 			break;
 		c->n_rows += bifang_csv_insert(c->estate, c->rri, ExecStoreVirtualTuple(slot));
 	}
-	MemoryContextSwitchTo(caller);
 	error_context_stack = context.previous;
 }
 
@@ -212,8 +215,6 @@ bifang_csv_load_rows(ModifyTableState *node, ResultRelInfo *rri)
 	if (!load_blocks(c))
 		load_rest(c);
 	bifang_csv_input_end(c->input);
-	if (c->parser != NULL)
-		EndCopyFrom(c->parser);
 	MemoryContextSwitchTo(caller);
 }
 

@@ -7,14 +7,12 @@
 
 #include "libpq/pqformat.h"
 #include "miscadmin.h"
-#include "utils/memutils.h"
 
 #include "engine/pipeline/work.h"
 #include "pg/server/client.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
 #include "pg/server/threads.h"
-#include "pg/server/version.h"
 
 /* A longer record ends the blocks. */
 #define BLOCK_BYTES (256 << 10)
@@ -25,12 +23,6 @@
 #define INPUT_BYTES_MIN 4096
 /* How long a client may be silent before the rows that it has sent are used. */
 #define PAUSE_MS 1
-
-/* The types of the protocol's messages. */
-#define COPY_DATA 'd'
-#define COPY_FAIL 'f'
-#define FLUSH 'H'
-#define SYNC 'S'
 
 typedef struct Round
 {
@@ -64,55 +56,6 @@ struct BifangCsvInput
 
 /* ---- the source ---- */
 
-static bool
-client_has_paused(void)
-{
-	WaitEvent event = {0};
-
-	if (bifang_client_has_buffered_data())
-		return false;
-	ModifyWaitEvent(FeBeWaitSet, BIFANG_CLIENT_SOCKET_EVENT, WL_SOCKET_READABLE, NULL);
-	(void) WaitEventSetWait(FeBeWaitSet, PAUSE_MS, &event, 1, WAIT_EVENT_CLIENT_READ);
-	if ((event.events & WL_LATCH_SET) != 0)
-		ResetLatch(MyLatch);
-	CHECK_FOR_INTERRUPTS();
-	return (event.events & WL_SOCKET_READABLE) == 0;
-}
-
-/* Takes the next message if it belongs to the data, and returns its type. The COPY that PostgreSQL
- * runs reads any other, and ends or raises its error. */
-static int
-receive_message(BifangCsvInput *in)
-{
-	int type;
-
-	HOLD_CANCEL_INTERRUPTS();
-	pq_startmsgread();
-	type = pq_peekbyte();
-	if (type != EOF && type != COPY_DATA && type != COPY_FAIL && type != FLUSH && type != SYNC)
-		pq_endmsgread();
-	else if (type == EOF || pq_getbyte() == EOF ||
-			 pq_getmessage(&in->message, type == COPY_DATA ? BIFANG_LARGE_MESSAGE_BYTES
-														   : BIFANG_SMALL_MESSAGE_BYTES) != 0)
-		ereport(ERROR, (errcode(ERRCODE_CONNECTION_FAILURE),
-						errmsg("unexpected EOF on client connection with an open transaction")));
-	RESUME_CANCEL_INTERRUPTS();
-	return type;
-}
-
-static void
-receive(BifangCsvInput *in)
-{
-	const int type = receive_message(in);
-
-	if (type == COPY_FAIL)
-		ereport(ERROR, (errcode(ERRCODE_QUERY_CANCELED),
-						errmsg("COPY from stdin failed: %s", pq_getmsgstring(&in->message))));
-	if (type != COPY_DATA)
-		resetStringInfo(&in->message);
-	in->is_dry = type != COPY_DATA && type != FLUSH && type != SYNC;
-}
-
 /* Reads some bytes, perhaps none. */
 static int
 read_source(BifangCsvInput *in, void *to, int bytes_max)
@@ -131,7 +74,7 @@ read_source(BifangCsvInput *in, void *to, int bytes_max)
 	else
 	{
 		if (in->message.cursor == in->message.len)
-			receive(in);
+			in->is_dry = !bifang_client_copy_data(&in->message);
 		n = Min(bytes_max, in->message.len - in->message.cursor);
 		pq_copymsgbytes(&in->message, to, n);
 	}
@@ -152,7 +95,8 @@ fill_text(BifangCsvInput *in, StringInfo text, int bytes, bool may_pause)
 		const int piece = Min(bytes - text->len, Max(text->len, INPUT_BYTES_MIN));
 
 		if (in->file == NULL && (may_pause || text->len > before) &&
-			in->message.cursor == in->message.len && (in->has_paused = client_has_paused()))
+			in->message.cursor == in->message.len &&
+			(in->has_paused = !bifang_client_sends_within(PAUSE_MS)))
 			break;
 		enlargeStringInfo(text, piece + BF_COPY_PADDING);
 		text->len += read_source(in, text->data + text->len, piece);
@@ -376,6 +320,6 @@ bifang_csv_input_end(BifangCsvInput *in)
 	while (in->file == NULL && !in->is_dry)
 	{
 		CHECK_FOR_INTERRUPTS();
-		receive(in);
+		in->is_dry = !bifang_client_copy_data(&in->message);
 	}
 }

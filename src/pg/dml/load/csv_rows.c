@@ -270,10 +270,12 @@ is_parsed(const BifangCsvRows *w, const Column *c)
 	return c->field >= 0 && w->block->columns[c->field].states[w->row] != BF_COPY_LEFT;
 }
 
-/* Puts either the values that the parser has made into the slot, or the others, or all. */
+/* Converts the fields that the parser has taken, those that it has left, or both, into the slot. */
 static void
 convert_fields(BifangCsvRows *w, bool parsed, bool left)
 {
+	MemoryContext caller = MemoryContextSwitchTo(GetPerTupleMemoryContext(w->estate));
+
 	BIFANG_CALL(bf_copy_texts, w->format, w->block, w->row, w->texts);
 	for (int field = 0; field < w->format->n_fields; field++)
 	{
@@ -292,6 +294,7 @@ convert_fields(BifangCsvRows *w, bool parsed, bool left)
 		w->slot->tts_isnull[i] = string == NULL;
 		w->converted = NULL;
 	}
+	MemoryContextSwitchTo(caller);
 }
 
 /* Makes the row in the slot. Unless `is_whole`, the parser's values are NULL there. */
@@ -306,8 +309,8 @@ compute_row(BifangCsvRows *w, bool is_whole)
 		convert_fields(w, is_whole, true);
 	for (int i = 0; i < w->n_columns; i++)
 		if (w->columns[i].fallback != NULL)
-			w->slot->tts_values[i] =
-				ExecEvalExpr(w->columns[i].fallback, econtext, &w->slot->tts_isnull[i]);
+			w->slot->tts_values[i] = ExecEvalExprSwitchContext(w->columns[i].fallback, econtext,
+															   &w->slot->tts_isnull[i]);
 }
 
 static bool
@@ -399,7 +402,6 @@ int32
 bifang_csv_rows_write(BifangCsvRows *w, BfCopyBlock *block, int64 lines_before)
 {
 	ErrorContextCallback context = {error_context_stack, name_row, w};
-	MemoryContext caller = MemoryContextSwitchTo(GetPerTupleMemoryContext(w->estate));
 	int32 n = 0;
 
 	w->block = block;
@@ -412,6 +414,5 @@ bifang_csv_rows_write(BifangCsvRows *w, BfCopyBlock *block, int64 lines_before)
 		n += write_rows(w);
 	}
 	error_context_stack = context.previous;
-	MemoryContextSwitchTo(caller);
 	return n;
 }

@@ -17,17 +17,17 @@
 #include "tcop/tcopprot.h"
 
 #include "pg/query/vector/executor/sink.h"
+#include "pg/server/client.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
-
-#define COPY_DATA 'd'
 
 typedef struct Copy
 {
 	DestReceiver receiver; /* first: it stands for the whole */
 	DestReceiver *own;	   /* COPY's */
 	const CopyStmt *stmt;
+	const char *text; /* tells its query from that of a COPY which a function runs */
 	QueryDesc *query; /* NULL before it starts */
 	FILE *file;		  /* NULL: the lines go to the client */
 	StringInfoData message;
@@ -81,7 +81,7 @@ put_bytes(Copy *c, BfView bytes)
 {
 	if (c->file == NULL)
 	{
-		pq_beginmessage_reuse(&c->message, COPY_DATA);
+		pq_beginmessage_reuse(&c->message, BIFANG_COPY_DATA);
 		pq_sendbytes(&c->message, (const char *) bytes.ptr, (int) bytes.len);
 		pq_endmessage_reuse(&c->message);
 	}
@@ -167,7 +167,7 @@ bifang_unload_claims_csv(QueryDesc *query)
 	Copy *c = running;
 
 	if (c == NULL || c->query != NULL || query->dest->mydest != DestCopyOut ||
-		query->operation != CMD_SELECT)
+		query->sourceText != c->text || query->operation != CMD_SELECT)
 		return false;
 	c->receiver = (DestReceiver){pass_row, begin_rows, end_rows, NULL, DestCopyOut};
 	c->own = query->dest;
@@ -187,9 +187,9 @@ bifang_unload_may_take_csv(const CopyStmt *stmt)
 }
 
 int64
-bifang_unload_csv(CopyStmt *stmt, BifangRunCopy run, const void *arg)
+bifang_unload_csv(CopyStmt *stmt, const char *text, BifangRunCopy run, const void *arg)
 {
-	Copy *c = BIFANG_NEW(Copy, .stmt = stmt, .n_rows = -1);
+	Copy *c = BIFANG_NEW(Copy, .stmt = stmt, .text = text, .n_rows = -1);
 	Copy *outer = running;
 
 	PG_TRY();

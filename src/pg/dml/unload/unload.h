@@ -40,10 +40,11 @@ extern void bifang_unload_chunks(BifangUnload *u, const BifangColumnIn *columns,
 /* ---- COPY TO in CSV (csv.c) ---- */
 
 /*
- * Has `run` give PostgreSQL the COPY TO of a query. Returns the number of its rows if threads have
- * written them, or -1 if PostgreSQL has written and counted them.
+ * Has `run` give PostgreSQL the COPY TO of a query, with this text. Returns the number of its rows
+ * if threads have written them, or -1 if PostgreSQL has written and counted them.
  */
-extern int64 bifang_unload_csv(CopyStmt *stmt, BifangRunCopy run, const void *arg);
+extern int64
+bifang_unload_csv(CopyStmt *stmt, const char *text, BifangRunCopy run, const void *arg);
 /* Can it be worth calling that? */
 extern bool bifang_unload_may_take_csv(const CopyStmt *stmt);
 

@@ -149,6 +149,10 @@ is($numbered[0], $numbered[1], '... a sequence follows the order of the rows');
 create('id int CHECK (moved(id)), ts timestamptz');
 agrees(join(q{}, map { "$_,2026-01-01 00:00:00\n" } 1 .. 300), 'a function may change the time zone between rows');
 
+create('id int, s text, t text');
+sql("CREATE TABLE ${_}_parent (LIKE $_) PARTITION BY RANGE (id); ALTER TABLE ${_}_parent ATTACH PARTITION $_ FOR VALUES FROM (0) TO (150)") for qw(heap lake);
+like(agrees($plain, 'a partition checks its bounds'), qr/^23514.*line\ 150/x, '... in each row');
+
 create('id int PRIMARY KEY, s text, t text');
 agrees($long, 'a table with a key is loaded');
 for my $text ("$plain$plain", "$long$plain")

@@ -9,7 +9,7 @@ use Peer;
 
 my $dir = PostgreSQL::Test::Utils::tempdir();
 my $node = new_lake('copy_out', options => "warehouse '$dir/lake'", fsync => 'off', jit => 'off', log_statement => 'none', client_min_messages => 'warning',
-	'bifang.direct_load_rows' => 8000, 'bifang.thread_rows_min' => 0);
+	'bifang.direct_load_rows' => 4000, 'bifang.thread_rows_min' => 0);
 my $session = open_session($node);
 sub sql { my ($sql) = @_; return said($session, $sql); }
 
@@ -20,12 +20,12 @@ CREATE TABLE heap AS SELECT g AS id, (g % 100 - 50)::smallint AS small, g::bigin
 	(g % 3)::text::char(3) AS c, (g % 5)::text::word AS w, nullif(g % 3, 0) = 1 AS b, (g / -7.0)::numeric(12, 3) AS n,
 	CASE WHEN g % 1000 = 0 THEN 'NaN' WHEN g % 999 = 0 THEN 1e45 ELSE round(g / 7.0, g % 4) END AS free,
 	CASE g % 500 WHEN 0 THEN 'NaN' WHEN 1 THEN '-0' WHEN 2 THEN '-Infinity' WHEN 3 THEN 1e300 ELSE 1 / g::float8 END AS f, (g / 3.0)::real AS r,
-	date '0010-01-01' + (g - 100) * 200 AS d, timestamp '2026-01-01' + g * interval '10.5 s' AS ts, timestamptz '1880-01-01' + g * interval '50 h' AS tz,
+	date '0010-01-01' + (g - 100) * 400 AS d, timestamp '2026-01-01' + g * interval '10.5 s' AS ts, timestamptz '1880-01-01' + g * interval '150 h' AS tz,
 	md5(g::text)::uuid AS u, jsonb_build_object('a', g % 9) AS j, ARRAY[g % 4, NULL] AS a, int4send(g) AS bytes, g % 7 * interval '1 day 1 s' AS i,
 	(enum_range(NULL::mood))[1 + g % 2] AS m
-	FROM generate_series(1, 20000) g;
-CREATE TABLE lake USING bifang AS SELECT * FROM heap WHERE id <= 19000; DO $$BEGIN PERFORM bifang.flush('lake'); END$$;
-INSERT INTO lake SELECT * FROM heap WHERE id > 19000; DELETE FROM lake WHERE id % 77 = 0; DELETE FROM heap WHERE id % 77 = 0;
+	FROM generate_series(1, 10000) g;
+CREATE TABLE lake USING bifang AS SELECT * FROM heap WHERE id <= 9500; DO $$BEGIN PERFORM bifang.flush('lake'); END$$;
+INSERT INTO lake SELECT * FROM heap WHERE id > 9500; DELETE FROM lake WHERE id % 77 = 0; DELETE FROM heap WHERE id % 77 = 0;
 CREATE TABLE back (LIKE heap)
 SQL
 
@@ -49,36 +49,37 @@ sub agrees
 }
 
 my $all = 'SELECT * FROM TBL ORDER BY id';
-is(agrees($all, ', HEADER'), 19_741, '... in chunks');
-is(agrees($all, 'STDOUT, HEADER'), 19_741, '... in chunks');
+is(agrees($all, ', HEADER'), 9871, '... in chunks');
+is(agrees($all, 'STDOUT, HEADER'), 9871, '... in chunks');
 is(agrees($all, q{}, 'SET bifang.enable_batch_load = off'), 0, '... unless that is switched off');
 agrees($all, q{, DELIMITER '-', QUOTE '1', ESCAPE '\', NULL '7'}, q{SET TimeZone = 'America/St_Johns'});
 agrees($all, q{, NULL 'NULL', FORCE_QUOTE (small, s)}, q{SET DateStyle = 'SQL, DMY'; SET extra_float_digits = 0; SET bytea_output = 'escape'; SET IntervalStyle = 'iso_8601'});
 agrees('SELECT s FROM TBL ORDER BY id', q{});
 agrees('SELECT s, s, id, NULL AS nothing, 1.50 FROM TBL ORDER BY id', ', FORCE_QUOTE *');
 agrees('SELECT s, count(*), sum(n), avg(small), sum(free) FROM TBL GROUP BY s ORDER BY min(id)', ', HEADER');
-agrees('SELECT id, repeat(s, 3000) FROM TBL WHERE id % 9 < 2 ORDER BY id DESC LIMIT 500 OFFSET 3', q{});
+agrees('SELECT id, repeat(s, 600) FROM TBL WHERE id % 9 < 2 ORDER BY id DESC LIMIT 500 OFFSET 3', q{});
 agrees('SELECT t, id FROM TBL t ORDER BY id LIMIT 50', q{});
+agrees(q{SELECT ROW(id, s), s::name, small::oid, point(id, 1), s::"char", 'heap'::regclass FROM TBL ORDER BY id}, q{});
 agrees('SELECT id FROM TBL WHERE small * 2 = 1', ', HEADER');
 agrees('SELECT FROM TBL', q{});
 agrees('SELECT s FROM TBL ORDER BY id', q{, ENCODING 'latin1'});
 agrees(q{SELECT tz, set_config('TimeZone', 'Etc/GMT+' || id % 5, true) FROM (SELECT * FROM TBL ORDER BY id LIMIT 900) o}, q{});
-like((copied("COPY (SELECT 1 / (id - 15000) FROM lake) TO '$dir/out' (FORMAT csv)", q{}))[0], qr/division\ by\ zero/x, 'an error ends it');
+like((copied("COPY (SELECT 1 / (id - 7000) FROM lake) TO '$dir/out' (FORMAT csv)", q{}))[0], qr/division\ by\ zero/x, 'an error ends it');
 my @plain = map { [ copied("COPY lake TO '$dir/out' (FORMAT csv)", "SET bifang.enable_batch_load = $_") ] } qw(on off);
-is("@{ $plain[0] }", "$plain[1][0] 19741", 'a table comes in its stored order');
+is("@{ $plain[0] }", "$plain[1][0] 9871", 'a table comes in its stored order');
 
 # ---- Parquet
 
 my $digest = 'SELECT count(*), sum(hashtext(t::text)) FROM';
-for my $case ([ on => 19_641 ], [ off => 0 ])
+for my $case ([ on => 9771 ], [ off => 0 ])
 {
 	my ($switch, $in_chunks) = @{$case};
 	is((copied("COPY lake TO '$dir/out' (FORMAT parquet)", "SET bifang.enable_batch_load = $switch"))[1], $in_chunks, "Parquet with the switch $switch");
 	is(sql("TRUNCATE back; COPY back FROM '$dir/out' (FORMAT parquet); $digest back t"), sql("$digest heap t"), '... has all values');
 }
 sql("COPY (SELECT id, s FROM lake ORDER BY ts DESC) TO '$dir/out' (FORMAT parquet); TRUNCATE back; COPY back (id, s) FROM '$dir/out' (FORMAT parquet)");
-is(sql('SELECT array_agg(id) = array_agg(id ORDER BY id DESC), count(*) FROM back'), 't|19741', '... and the order of its query');
-like(sql("COPY (SELECT CASE WHEN id = 15000 THEN 'infinity' ELSE ts END FROM lake) TO '$dir/no' (FORMAT parquet)"), qr/cannot\ store\ infinity/x,
+is(sql('SELECT array_agg(id) = array_agg(id ORDER BY id DESC), count(*) FROM back'), 't|9871', '... and the order of its query');
+like(sql("COPY (SELECT CASE WHEN id = 7000 THEN 'infinity' ELSE ts END FROM lake) TO '$dir/no' (FORMAT parquet)"), qr/cannot\ store\ infinity/x,
 	'... and refuses what Parquet cannot hold');
 ok(!-e "$dir/no", '... without leaving a file');
 

@@ -110,7 +110,7 @@ bifang_export_input(const BifangStatement *s, Plan *top)
 	const PlannedStmt *stmt = s->stmt;
 
 	if (!bifang_enable_batch_load || stmt->commandType != CMD_SELECT || stmt->rowMarks != NIL ||
-		stmt->hasModifyingCTE || stmt->parallelModeNeeded || s->whole.has_effects ||
+		stmt->hasModifyingCTE || stmt->parallelModeNeeded || s->whole.is_volatile ||
 		s->whole.has_volatile_init_plan || s->whole.may_set_settings || s->whole.sets_settings ||
 		top->targetlist == NIL)
 		return NULL;
