@@ -88,6 +88,8 @@ on_shmem_startup(void)
 static PlannedStmt *
 on_plan(Query *query, BIFANG_PLAN_PARAMETERS)
 {
+	options = bifang_unload_plan_options(query, text, options);
+
 	const BifangPlanner planner = {next_planner != NULL ? next_planner : standard_planner,
 								   BIFANG_PLAN_ARGUMENTS};
 	const int level = NewGUCNestLevel(); /* ends the setting of on_relation_info */

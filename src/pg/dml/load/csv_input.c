@@ -12,6 +12,7 @@
 #include "pg/server/client.h"
 #include "pg/server/error.h"
 #include "pg/server/host.h"
+#include "pg/server/settings.h"
 #include "pg/server/threads.h"
 
 /* A longer record ends the blocks. */
@@ -19,8 +20,9 @@
 #define BLOCKS_OF_WORKER 4
 #define BLOCKS_MAX 64
 #define BLOCK_ARENA_BYTES ((size_t) 64 << 20)
-/* For less, setting blocks up costs more than they save. */
-#define INPUT_BYTES_MIN 4096
+/* For less, setting blocks up costs more than they save. bifang.thread_rows_min can lower it. */
+#define INPUT_BYTES_MIN (32 << 10)
+#define FIRST_READ_BYTES 4096
 /* How long a client may be silent before the rows that it has sent are used. */
 #define PAUSE_MS 1
 
@@ -92,7 +94,7 @@ fill_text(BifangCsvInput *in, StringInfo text, int bytes, bool may_pause)
 	in->has_paused = false;
 	while (text->len < bytes && !in->is_dry)
 	{
-		const int piece = Min(bytes - text->len, Max(text->len, INPUT_BYTES_MIN));
+		const int piece = Min(bytes - text->len, Max(text->len, FIRST_READ_BYTES));
 
 		if (in->file == NULL && (may_pause || text->len > before) &&
 			in->message.cursor == in->message.len &&
@@ -237,7 +239,7 @@ bifang_csv_input_first(BifangCsvInput *in, BfCopyFormat *format)
 
 	fill_text(in, text, BLOCK_BYTES, false);
 	first = in->rest[0] = behind_cursor(text);
-	if (in->is_dry && first.len < INPUT_BYTES_MIN)
+	if (in->is_dry && (int) first.len < Min(INPUT_BYTES_MIN, bifang_thread_rows_min))
 		return (BfView){0};
 	for (Round *r = in->rounds; r < in->rounds + 2; r++)
 	{

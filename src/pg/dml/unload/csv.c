@@ -8,6 +8,7 @@
 
 #include <sys/stat.h>
 
+#include "catalog/pg_inherits.h"
 #include "commands/copy.h"
 #include "commands/progress.h"
 #include "libpq/pqformat.h"
@@ -16,11 +17,15 @@
 #include "storage/fd.h"
 #include "tcop/tcopprot.h"
 
+#include "pg/catalog/option/options.h"
 #include "pg/query/vector/executor/sink.h"
 #include "pg/server/client.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
+
+/* Printing a column ahead takes about a megabyte. */
+#define COLUMNS_MAX 256
 
 typedef struct Copy
 {
@@ -167,7 +172,8 @@ bifang_unload_claims_csv(QueryDesc *query)
 	Copy *c = running;
 
 	if (c == NULL || c->query != NULL || query->dest->mydest != DestCopyOut ||
-		query->sourceText != c->text || query->operation != CMD_SELECT)
+		query->sourceText != c->text || query->operation != CMD_SELECT ||
+		list_length(query->plannedstmt->planTree->targetlist) > COLUMNS_MAX)
 		return false;
 	c->receiver = (DestReceiver){pass_row, begin_rows, end_rows, NULL, DestCopyOut};
 	c->own = query->dest;
@@ -177,6 +183,25 @@ bifang_unload_claims_csv(QueryDesc *query)
 }
 
 /* ---- the statement ---- */
+
+/* Below a Gather, the backend alone would print. Workers gain nothing for a table's plain columns.
+ */
+int
+bifang_unload_plan_options(const Query *query, const char *text, int options)
+{
+	const RangeTblEntry *table = list_length(query->rtable) == 1 ? linitial(query->rtable) : NULL;
+
+	if (running == NULL || text != running->text || table == NULL ||
+		table->rtekind != RTE_RELATION || query->jointree->quals != NULL ||
+		list_length(query->targetList) > COLUMNS_MAX)
+		return options;
+	bifang_foreach_node (TargetEntry, column, query->targetList)
+		if (!IsA(column->expr, Var))
+			return options;
+	return bifang_table_is_ours(table->relid) && !(table->inh && has_subclass(table->relid))
+			   ? options & ~CURSOR_OPT_PARALLEL_OK
+			   : options;
+}
 
 bool
 bifang_unload_may_take_csv(const CopyStmt *stmt)

@@ -14,8 +14,11 @@
 #include "pg/dml/load/csv.h"
 #include "pg/table/write/modify.h"
 
-/* ---- for the hook of ExecutorStart ---- */
+/* ---- for the hooks of the planner and of ExecutorStart ---- */
 
+/* Returns the planner's options, without parallel workers if threads will print the whole result.
+ */
+extern int bifang_unload_plan_options(const Query *query, const char *text, int options);
 /* Is it the query of an export? That export then remembers it. */
 extern bool bifang_unload_claims(QueryDesc *query);
 

@@ -8,7 +8,7 @@ use Peer;
 
 my $dir = PostgreSQL::Test::Utils::tempdir();
 my $node = new_lake('copy_csv', options => "warehouse '$dir/lake'", fsync => 'off', jit => 'off', log_statement => 'none', client_min_messages => 'warning',
-	'bifang.direct_load_rows' => 8000);
+	'bifang.direct_load_rows' => 8000, 'bifang.thread_rows_min' => 0);
 my $session = open_session($node);
 my $file = "$dir/in.csv";
 sub sql { my ($sql) = @_; return said($session, $sql); }
@@ -65,7 +65,7 @@ sub in_blocks
 # ---- the grammar
 
 create('id int, s text, t varchar(4)');
-my $plain = join q{}, map { qq{$_,"some text, that is ""quoted""",a\n} } 1 .. 200;
+my $plain = join q{}, map { qq{$_,"some text, that is ""quoted""",a\n} } 1 .. 5;
 my $long = join q{}, map { $_ % 97 ? "$_," . 'x' x ($_ % 200) . ",b\n" : qq{$_,"two\nlines\r",\n} } 1 .. 30_000;
 my @lines = (q{1,,""}, q{1,"",}, q{1, "a" ,b}, q{1,a"b,c"d,e}, q{1,"a"b,c}, q{1,"a,c}, q{1,a}, q{1,a,b,}, q{}, q{\.}, q{\.,a,b}, q{1,\.,\N}, q{1,"a\"b","\\\\"},
 	q{"1","""","a""b"}, qq{1,"a\n\\.\nb",c}, qq{1,a,b\r}, qq{1,a\rb,c}, "1,\xc3\xa9,\xc3\xa9\xc3\xa9\xc3\xa9\xc3\xa9", "1,\xff,b", "1,\xed\xa0\x80,b", "1,a\0,b", '1,a,12345',
@@ -95,6 +95,9 @@ is(in_blocks("COPY lake FROM '$file' (FORMAT csv)"), 30_000, 'all rows of a file
 is(in_blocks("\\copy lake FROM '$file' (FORMAT csv)"), 30_000, '... and those of a client');
 is(in_blocks("SET bifang.enable_batch_load = off; COPY lake FROM '$file' (FORMAT csv)"), 0, '... unless that is switched off');
 
+put($plain);
+is(join(q{ }, map { in_blocks("SET bifang.thread_rows_min = $_; COPY lake FROM '$file' (FORMAT csv)") } 0, 250_000), '5 0', '... or the input is small');
+
 for my $text ($long, "${long}1,a\n$long", "$plain\\.\n$long", "${plain}1,a,b", "1,a,b\n")
 {
 	put($text);
@@ -117,7 +120,7 @@ my %values = ((map { $_ => \@numbers } 'smallint', 'int', 'bigint', 'real', 'flo
 sql(q{SET TimeZone = 'Europe/Berlin'; SET DateStyle = 'German, DMY'});
 for my $type (sort keys %values)
 {
-	my $nulls = ",some text that makes the line long\n" x 150;
+	my $nulls = ",\n";
 	my @differing;
 	create("v $type, s text");
 	for my $value (@{ $values{$type} })
@@ -150,8 +153,8 @@ create('id int CHECK (moved(id)), ts timestamptz');
 agrees(join(q{}, map { "$_,2026-01-01 00:00:00\n" } 1 .. 300), 'a function may change the time zone between rows');
 
 create('id int, s text, t text');
-sql("CREATE TABLE ${_}_parent (LIKE $_) PARTITION BY RANGE (id); ALTER TABLE ${_}_parent ATTACH PARTITION $_ FOR VALUES FROM (0) TO (150)") for qw(heap lake);
-like(agrees($plain, 'a partition checks its bounds'), qr/^23514.*line\ 150/x, '... in each row');
+sql("CREATE TABLE ${_}_parent (LIKE $_) PARTITION BY RANGE (id); ALTER TABLE ${_}_parent ATTACH PARTITION $_ FOR VALUES FROM (0) TO (4)") for qw(heap lake);
+like(agrees($plain, 'a partition checks its bounds'), qr/^23514.*line\ 4/x, '... in each row');
 
 create('id int PRIMARY KEY, s text, t text');
 agrees($long, 'a table with a key is loaded');

@@ -67,6 +67,9 @@ agrees(q{SELECT tz, set_config('TimeZone', 'Etc/GMT+' || id % 5, true) FROM (SEL
 like((copied("COPY (SELECT 1 / (id - 7000) FROM lake) TO '$dir/out' (FORMAT csv)", q{}))[0], qr/division\ by\ zero/x, 'an error ends it');
 my @plain = map { [ copied("COPY lake TO '$dir/out' (FORMAT csv)", "SET bifang.enable_batch_load = $_") ] } qw(on off);
 is("@{ $plain[0] }", "$plain[1][0] 9871", 'a table comes in its stored order');
+is((copied("COPY lake TO '$dir/out' (FORMAT csv)", 'SET parallel_setup_cost = 0; SET parallel_tuple_cost = 0; SET min_parallel_table_scan_size = 0'))[1], 9871,
+	'... and without parallel workers');
+is((copied('COPY (SELECT ' . join(', ', ('id') x 257) . " FROM lake WHERE id % 99 = 0) TO '$dir/out' (FORMAT csv)", q{}))[1], 0, 'PostgreSQL prints very many columns');
 
 # ---- Parquet
 
