@@ -12,7 +12,7 @@ block_of(BfArena *a, const char *text, size_t len)
 	uint8_t *copy = bf_arena_alloc(a, len + BF_COPY_PADDING);
 
 	memset((uint8_t *) memcpy(copy, text, len) + len, '\n', BF_COPY_PADDING);
-	return (BfCopyBlock){{copy, (uint32_t) len}};
+	return (BfCopyBlock){.text = {copy, (uint32_t) len}};
 }
 
 TEST(flat_copy_floats)

@@ -107,6 +107,9 @@ for my $text ($long, "${long}1,a\n$long", "$plain\\.\n$long", "${plain}1,a,b", "
 	is($lake =~ s/lake/heap/grx, $heap, 'a client gets the same answer');
 }
 
+create('s text');
+agrees("a\n\n$_\nb\n", "the line $_ may end the data") for q{\.}, q{"\."}, q{\.x};
+
 # ---- values
 
 my @numbers = (qw(0 -0 -0.0 7 -7 007 +7 1. .5 1.0 1.005 0.10 00.1 32767 32768 -32768 2147483647 2147483648 9223372036854775807 9223372036854775808
