@@ -19,6 +19,7 @@
 #define SLICE_PART 12
 /* If chunks wait in queues, a split has about so many rows. */
 #define ORDERED_SPLIT_ROWS 100000
+#define PRINTED_SPLIT_ROWS 40000
 #define ORDERED_SPLITS_MAX 4096
 
 typedef struct Supply
@@ -151,10 +152,12 @@ cut_splits(Supply *s, BfTaskHints demand)
 {
 	const int n_workers = s->spec.engine->n_workers;
 	const double rows = bifang_scan_thread_rows(s->scan);
+	const bool is_printed = demand.ordered && s->spec.group->is_printed;
+	const double split_rows = is_printed ? PRINTED_SPLIT_ROWS : ORDERED_SPLIT_ROWS;
+	const double slice_rows = is_printed ? Min(rows / n_workers, split_rows) : rows / n_workers;
 	const int32 n = s->bound != NULL ? n_workers
-					: demand.ordered
-						? (int32) Min(rows / ORDERED_SPLIT_ROWS + 1, ORDERED_SPLITS_MAX)
-						: n_workers * SPLITS_PER_WORKER;
+					: demand.ordered ? (int32) Min(rows / split_rows + 1, ORDERED_SPLITS_MAX)
+									 : n_workers * SPLITS_PER_WORKER;
 	const bool is_small = rows * SMALL_TABLE_PART < bifang_thread_rows_min;
 
 	s->spec.group->rows += rows;
@@ -163,8 +166,7 @@ cut_splits(Supply *s, BfTaskHints demand)
 						 bifang_thread_rows_min;
 	s->scan->use.tapers = !demand.ordered;
 	s->scan->use.slice_rows =
-		s->has_threads ? (int64) Max(rows / n_workers, Max(bifang_thread_rows_min / SLICE_PART, 1))
-					   : 0;
+		s->has_threads ? (int64) Max(slice_rows, Max(bifang_thread_rows_min / SLICE_PART, 1)) : 0;
 	s->splits = bifang_splits_new(s->scan, s->has_threads && !is_small ? n : 0);
 }
 

@@ -65,6 +65,7 @@ typedef struct BifangScanGroup
 {
 	double rows;		  /* total rows of the scans that have started and could use threads */
 	double rows_expected; /* total rows that the planner expects of all scans */
+	bool is_printed;	  /* the rows become long lines, of which a queue holds few */
 	bool failed;		  /* the query's memory is being freed, so no scan may be touched */
 } BifangScanGroup;
 

@@ -191,7 +191,7 @@ open_stream(State *s, BfError *err)
 {
 	const BifangSubstitute *plan = s->node.substitute;
 
-	return plan->kind == &bifang_write_kind && !s->has_all_threads
+	return plan->kind == &bifang_write_kind && !s->node.engine->scans.is_printed
 			   ? bf_stream_open_halved(s->fragment->op, &s->stream, err)
 			   : bf_stream_open(s->fragment->op, !plan->place.stops_early, &s->stream, err);
 }

@@ -34,7 +34,6 @@ struct BifangTopNode
 	bool is_offered;
 	bool ended;
 	void *taker;
-	bool has_all_threads; /* the consumer of its chunks needs none */
 	/* The values of bifang_printing_settings when it was built, if bifang_trusts_settings(). */
 	List *trusted;
 	bool trusts_late; /* it depends on them after the first chunk of a run too */

@@ -99,7 +99,7 @@ bifang_sink_make_lines(BifangTopNode *n, BfCsvStyle style)
 		lanes[i] = bifang_fragment_field(f, bifang_fragment_extend(f, (Expr *) text))->lane;
 	}
 	BIFANG_CALL(bf_csv_lines_new, f->op, style, lanes, &f->op);
-	n->has_all_threads = true;
+	n->node.engine->scans.is_printed = true;
 	MemoryContextSwitchTo(caller);
 }
 
