@@ -80,7 +80,8 @@ def is_right(work: Work, ours: Session, duck: duckdb.DuckDBPyConnection) -> bool
         return ours.run(work.ours[0]).rows == duck.execute(work.theirs[0]).fetchall()
     result = work.result
     if result == "lake":
-        result = f"read_parquet({[row[0] for row in ours.run("SELECT file FROM bifang.files('events')").rows]})"
+        files = ours.run("SELECT file FROM bifang.files('events')").rows
+        result = f"read_parquet({[file for file, in files]})"
     return duck.execute(DIGEST.format(result)).fetchall() == duck.execute(DIGEST.format("events")).fetchall()
 
 

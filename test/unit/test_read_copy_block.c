@@ -70,14 +70,16 @@ TEST(flat_copy_any_bytes)
 						  .null = {(const uint8_t *) ""},
 						  .n_fields = 1 + i / 2 % 2,
 						  fields + test_random_below(3)};
-		char text[256] = "";
+		char text[256];
+		size_t len = 0;
 		BfView texts[2];
 		BfCopyBlock b;
 
 		for (uint64_t n = test_random_below(16); n > 0; n--)
-			strcat(text, pieces[test_random_below(sizeof pieces / sizeof *pieces)]);
+			len += (size_t) snprintf(text + len, sizeof text - len, "%s",
+									 pieces[test_random_below(sizeof pieces / sizeof *pieces)]);
 		bf_arena_reset(a);
-		b = block_of(a, text, strlen(text));
+		b = block_of(a, text, len);
 		b.arena = rows;
 		REQUIRE(bf_copy_first_record(a, &f, b.text) <= b.text.len);
 		REQUIRE(bf_copy_cut(&f, b.text) <= b.text.len);

@@ -109,7 +109,7 @@ bfi_plain_store_number(BfiPlainNumber n, BfVector *v, int32_t row)
 			v->data.i64[row] = whole;
 			return n.decimals == 0 && n.digits <= INT64_MAX;
 		case BF_KIND_FLOAT32:
-			v->data.f32[row] = (float) bfi_plain_float(n, true) * (n.negative ? -1 : 1);
+			v->data.f32[row] = (float) (bfi_plain_float(n, true) * (n.negative ? -1 : 1));
 			return true;
 		case BF_KIND_FLOAT64:
 			v->data.f64[row] = bfi_plain_float(n, false) * (n.negative ? -1 : 1);
