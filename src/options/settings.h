@@ -63,6 +63,7 @@ typedef struct BfEngineSettings
 	bool vector_filters;
 	bool join_filters;
 	bool top_n;
+	bool group_rewrites;
 	bool footer_answers;
 	bool stored_order;
 	bool threads;

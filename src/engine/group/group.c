@@ -67,7 +67,10 @@ bf_group_new(BfOperator *input, const BfGrouping *how, BfOperator **out, BfError
 	if (first.accumulators.n_sets == 0 && !first.accumulators.has_percentiles)
 		first.cache = how->cache;
 	if (how->n_sets == 0)
+	{
+		first.limit = how->limit;
 		return bfi_stage_new(input, &first, shape, out, err);
+	}
 	BF_TRY(prepare_last_stage(a, how, input->shape, &first_lanes, &last, err));
 	last.takes_states = first.gives_states = how->n_keys > 0 && !how->in_order &&
 											 first.accumulators.n_sets == 0 &&

@@ -11,11 +11,24 @@
 
 #include "engine/group/aggregate_cache.h"
 #include "engine/operator/call.h"
+#include "engine/operator/limit.h"
 #include "engine/operator/scan.h"
 
 /* The most keys of a grouping. It leaves room for the number of a grouping set, and for the values
  * of a distinct count. */
 #define BF_GROUPING_KEYS_MAX (BF_GROUPS_KEYS_MAX - 1 - BF_CALL_LANES_MAX)
+
+/*
+ * A LIMIT above a grouping, which then may leave out groups that cannot be among the first. It can
+ * still give more groups than the limit, and in any order. Each group that it gives is complete.
+ */
+typedef struct BfGroupLimit
+{
+	BfRowRange *range; /* borrowed; NULL: all groups are read */
+	int32_t key; /* the key that starts the order, by memcmp for BYTES; -1: any groups will do */
+	bool descending;
+	bool nulls_first;
+} BfGroupLimit;
 
 /* The keys and aggregate calls of a GROUP BY. All arrays are borrowed. */
 typedef struct BfGrouping
@@ -31,6 +44,7 @@ typedef struct BfGrouping
 		*unseen; /* rows that scans counted without reading, with NULL counts; may be NULL */
 	/* Cache of each file's groups; may be NULL, and is unused where groups cannot be merged. */
 	BfGroupCache *cache;
+	BfGroupLimit limit; /* only with keys, and without grouping sets */
 } BfGrouping;
 
 /*

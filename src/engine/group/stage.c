@@ -22,6 +22,7 @@ typedef struct Stage
 	struct Stage **sets;
 	struct Stage *whole; /* of a set; else NULL */
 	BfiGroupCacheRun recalling;
+	BfiCutoff cutoff;
 	/* Once the rows have ended. */
 	BfAggregate *table; /* NULL: the groups are in the inputs */
 	BfParts *inputs[BF_SLOTS_MAX];
@@ -36,6 +37,7 @@ typedef struct State
 	BfProgram *program; /* NULL until a chunk has come, as is the next */
 	BfCollector *collector;
 	BfRollUp **roll_ups;
+	BfiCutoffSearch search;
 	BfiMerger *merger; /* NULL until needed, as is the next */
 	BfiResults *results;
 	BfStates states;
@@ -62,7 +64,7 @@ collecting_state(Stage *g, int32_t slot, State **out, BfError *err)
 
 typedef struct Delivery
 {
-	const Stage *stage;
+	Stage *stage;
 	State *state;
 	const BfChunk *chunk;
 } Delivery;
@@ -76,18 +78,41 @@ as_states(const BfChunk *chunk, int32_t n_keys)
 	return s;
 }
 
+static int32_t
+lane_of_key(const Stage *g, int32_t key)
+{
+	const BfAggregation *what = &g->collecting.what;
+
+	return (int32_t) bf_program_expr(what->program, what->keys[key])->value.v.i;
+}
+
+static BfStatus
+collect_rows(Stage *g, State *s, BfChunk chunk, BfError *err)
+{
+	if (bfi_cutoff_is_set(&g->cutoff))
+	{
+		BfLane keys[BF_GROUPS_KEYS_MAX];
+
+		for (int32_t k = 0; k < g->collecting.what.n_keys; k++)
+			keys[k] = chunk.lanes[lane_of_key(g, k)];
+		bfi_cutoff_narrow(&g->cutoff, keys, g->collecting.what.n_keys, chunk.n, chunk.rows);
+		if (bf_bits_next(chunk.rows, chunk.n, 0) < 0)
+			return BF_OK;
+	}
+	bf_program_begin(s->program, chunk.lanes, chunk.n);
+	BF_TRY(bf_collector_take(s->collector, chunk.rows, chunk.n, err));
+	return bfi_cutoff_lower(&g->cutoff, s->state.arena, &s->search, s->collector->table, err);
+}
+
 static BfStatus
 collect(void *delivery, BfError *err)
 {
 	const Delivery *d = delivery;
-	const Stage *g = d->stage;
+	Stage *g = d->stage;
 	State *s = d->state;
 
 	if (g->rolling < 0 && !g->how.takes_states)
-	{
-		bf_program_begin(s->program, d->chunk->lanes, d->chunk->n);
-		return bf_collector_take(s->collector, d->chunk->rows, d->chunk->n, err);
-	}
+		return collect_rows(g, s, *d->chunk, err);
 	s->states =
 		as_states(d->chunk, (g->rolling < 0 ? g : g->sets[g->rolling])->collecting.what.n_keys);
 	if (g->rolling >= 0)
@@ -243,6 +268,7 @@ start(BfOperator *op, BfError *err)
 
 	if (g->whole != NULL)
 		return finish(g, list, list_collectors(g->whole, g->whole->rolling, list), err);
+	BF_TRY(bfi_cutoff_start(&g->cutoff, &g->how.limit, err));
 	BF_TRY(bf_operator_start(op->inputs[0], err));
 	share_memory(g);
 	g->rolling = -1;
@@ -313,6 +339,12 @@ next(BfOperator *op, BfState *state, BfTask *task, const BfChunk **out, BfError 
 		return BF_OK;
 	bf_chunk_set(&s->chunk, s->states.lanes, s->states.n);
 	*out = &s->chunk;
+	/* The groups beyond the cutoff may lack rows. */
+	if (bfi_cutoff_is_set(&g->cutoff))
+	{
+		bfi_cutoff_narrow(&g->cutoff, s->states.lanes, s->states.n_keys, s->chunk.n, s->chunk.rows);
+		bf_chunk_recount(&s->chunk);
+	}
 	if (g->how.gives_states)
 		return BF_OK;
 	if (s->results == NULL)
@@ -325,13 +357,9 @@ next(BfOperator *op, BfState *state, BfTask *task, const BfChunk **out, BfError 
 static bool
 push_to_input(const Stage *g, int32_t lane, const BfRuntimeFilter *filter)
 {
-	const BfAggregation *what = &g->collecting.what;
-
-	if (lane >= what->n_keys || g->how.n_sets > 0 || filter->narrows)
+	if (lane >= g->collecting.what.n_keys || g->how.n_sets > 0 || filter->narrows)
 		return false;
-	bf_operator_push_filter(g->op.inputs[0],
-							(int32_t) bf_program_expr(what->program, what->keys[lane])->value.v.i,
-							filter);
+	bf_operator_push_filter(g->op.inputs[0], lane_of_key(g, lane), filter);
 	return true;
 }
 
@@ -391,7 +419,8 @@ make_sets(Stage *g, BfError *err)
 	BF_NEW(e->arena, g->of_sets, f->n_sets, err);
 	g->collecting.sets = g->of_sets;
 	g->collecting.n_sets = f->n_sets;
-	g->collecting.skips_rows = bf_sets_suffice(&f->what, f->sets, f->n_sets);
+	g->collecting.skips_rows =
+		g->how.limit.range == NULL && bf_sets_suffice(&f->what, f->sets, f->n_sets);
 	for (int32_t i = 0; i < f->n_sets; i++)
 	{
 		BfiStaging set = {.gives_states = true};

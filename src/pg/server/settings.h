@@ -35,6 +35,7 @@ extern BfSettings bifang_settings;
 #define bifang_vector_filters (bifang_settings.engine.vector_filters)
 #define bifang_join_filters (bifang_settings.engine.join_filters)
 #define bifang_top_n (bifang_settings.engine.top_n)
+#define bifang_group_rewrites (bifang_settings.engine.group_rewrites)
 #define bifang_footer_answers (bifang_settings.engine.footer_answers)
 #define bifang_stored_order (bifang_settings.engine.stored_order)
 #define bifang_threads (bifang_settings.engine.threads)

@@ -105,6 +105,7 @@ place_below(const Plan *plan, BifangNodeDemands place, bool is_inner)
 
 	below.on_vectors = bifang_appends_on_vectors(plan, &place);
 	below.limit = limit_below(plan, &place);
+	below.top_sort = NULL;
 	below.unused = NULL;
 	below.spares_sorts &= takes_any_order(plan);
 	if (below.on_vectors)

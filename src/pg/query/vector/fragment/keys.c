@@ -126,13 +126,26 @@ append_key(List *order, BfSortKey key)
 	return lappend(order, bifang_copy_bytes(&key, sizeof key));
 }
 
+static bool
+orders_by_surrogate(const BifangField *field)
+{
+	return is_general(field) || field->form.type == INTERVALOID || type_is_enum(field->form.type);
+}
+
+bool
+bifang_orders_by_bits(const BifangField *field, const BifangRowKey *key)
+{
+	return bifang_row_key_orders(key) && bifang_field_lanes(field) == 1 &&
+		   !orders_by_surrogate(field) && bifang_collation_of(field, key->collation) == NULL;
+}
+
 List *
 bifang_order_lanes(BifangFragment *f, const Expr *var, const BifangRowKey *key, List *order)
 {
 	const BifangField *field = bifang_fragment_field(f, var);
 	BfSortKey lane = {field->lane, bifang_row_key_descends(key), key->nulls_first};
 
-	if (is_general(field) || field->form.type == INTERVALOID || type_is_enum(field->form.type))
+	if (orders_by_surrogate(field))
 		lane.lane = bifang_fragment_surrogate(f, var, BIFANG_SURROGATE_KEY);
 	else
 		lane.collation = bifang_collation_of(field, key->collation);

@@ -43,6 +43,8 @@ extern List *bifang_equality_lanes(BifangFragment *f, const Expr *var, List *lan
  */
 extern List *
 bifang_order_lanes(BifangFragment *f, const Expr *var, const BifangRowKey *key, List *order);
+/* True if the field's one vector has the key's order, as numbers or by memcmp. */
+extern bool bifang_orders_by_bits(const BifangField *field, const BifangRowKey *key);
 extern BfOrder bifang_order_of(const List *order);
 
 /*

@@ -24,6 +24,7 @@ typedef struct Shape
 {
 	BifangGrouping grouping;
 	List *aggregates;
+	List *values; /* of each aggregate, over the outputs */
 } Shape;
 
 /* Keys ---------------------------------------------------------------------------------------- */
@@ -243,8 +244,8 @@ over_groups(Node *node, Shape *s)
 		return output_var(position_among(columns, (Var *) node), node);
 	if (node != NULL && IsA(node, GroupingFunc))
 		return grouping_value((GroupingFunc *) node, s,
-							  list_length(columns) + list_length(s->aggregates));
-	return call >= 0 ? output_var(list_length(columns) + call, node)
+							  list_length(columns) + list_length(s->grouping.calls));
+	return call >= 0 ? copyObject((Node *) list_nth(s->values, call))
 					 : expression_tree_mutator(node, over_groups, s);
 }
 
@@ -283,6 +284,35 @@ sorts(const BifangGrouping *g)
 	return false;
 }
 
+/* Tells the grouping if only its first groups are read, in the order of a key or in any order. A
+ * node that keeps its rows may outlast the limit of the sort above it. */
+static void
+pass_limit(BifangNode *n, BifangGrouping *g)
+{
+	const BifangSubstitute *s = n->substitute;
+	const BifangSubstitute *reader = s->place.top_sort != NULL && !s->keeps ? s->place.top_sort : s;
+	const Plan *plan = bifang_replaced_node(s);
+	const Limit *limit = bifang_limit_of(reader);
+
+	if (limit == NULL || plan->qual != NIL || g->keys == NIL || g->sets != NIL)
+		return;
+	if (reader->order != NIL)
+	{
+		const BifangRowKey *key = linitial(reader->order);
+		const AttrNumber column = ((const Var *) key->expr)->varattno;
+		Expr *e = reader == s
+					  ? key->expr
+					  : list_nth(bifang_targets(plan, bms_make_singleton(column)), column - 1);
+
+		if (!IsA(e, Var) || position_among(bifang_row_key_exprs(g->keys), (Var *) e) < 0)
+			return;
+		g->first_order = bifang_row_key_new(e, key->op, key->collation, key->nulls_first);
+	}
+	else if (limit->limitOption == LIMIT_OPTION_WITH_TIES)
+		return;
+	g->range = bifang_row_range(n, limit, false);
+}
+
 static BifangFragment *
 build(BifangNode *n, Bitmapset *columns)
 {
@@ -296,12 +326,14 @@ build(BifangNode *n, Bitmapset *columns)
 	List *order = NIL;
 	BifangFragment *f;
 
+	pass_limit(n, g);
 	if (has_lost_its_keys(plan, g))
 		g->keys = list_make1(
 			bifang_row_key_new(bifang_number(INT8OID, 0), InvalidOid, InvalidOid, false));
 	(void) find_others((Node *) exprs, g);
 	bifang_foreach (Node, aggregate, s.aggregates)
 		g->calls = lappend(g->calls, bifang_call_of(aggregate));
+	s.values = bifang_share_sums(&g->calls, list_length(g->keys) + list_length(g->others));
 	want.footers = g->footers = footers_for(g);
 	if (!sorts(g))
 		bifang_group_cache_begin(

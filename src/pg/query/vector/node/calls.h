@@ -111,6 +111,9 @@ typedef struct BifangGrouping
 	BifangFooters *footers;			/* lets scans answer from file metadata; may be NULL */
 	double bytes_expected;			/* estimated size of the input */
 	struct BifangGroupCache *cache; /* the aggregate cache; may be NULL */
+	BfRowRange *range;				/* the groups that are read; NULL: all */
+	/* The start of the order in which `range` counts, over one of the keys; NULL: any order. */
+	const BifangRowKey *first_order;
 } BifangGrouping;
 
 /*
@@ -118,6 +121,29 @@ typedef struct BifangGrouping
  * grouping sets the set's number.
  */
 extern void bifang_add_group(BifangFragment *f, const BifangGrouping *g);
+
+/* ---- keys that other keys determine (dependent_keys.c) ---- */
+
+/*
+ * Returns the positions of the keys that can be left out of a grouping, such as `x - 1` beside `x`.
+ * `exprs` are the keys over the fragment's fields. At least one key stays.
+ */
+extern Bitmapset *bifang_dependent_keys(const List *exprs);
+/*
+ * Returns the value of a dependent key. `values` has the values of the keys that stay, and NULL for
+ * the others.
+ */
+extern Expr *bifang_dependent_key_value(const List *exprs, const List *values, int key);
+
+/* ---- sums that differ by a constant (shifted_sums.c) ---- */
+
+/*
+ * Removes from *calls the sums that follow from others, such as sum(x + 2) beside sum(x + 1) and
+ * sum(x + 3), and adds the counts that this takes. Returns the value of each original call, as an
+ * expression over outputs, for bifang_fragment_resolve(). The remaining calls are the outputs from
+ * position `first` on.
+ */
+extern List *bifang_share_sums(List **calls, int first);
 
 static inline double
 bifang_bytes_of(const Plan *plan)

@@ -15,6 +15,7 @@
 #include "pg/query/vector/fragment/engine.h"
 #include "pg/query/vector/node/aggregate_cache.h"
 #include "pg/server/lists.h"
+#include "pg/server/settings.h"
 
 /* Windows ------------------------------------------------------------------------------------- */
 
@@ -203,6 +204,32 @@ compute_arguments(BifangFragment *f, const BifangGrouping *g, BfGrouping *how)
 	return exprs;
 }
 
+/* Groups can be ranked by a key whose first lane has its order without a collation. */
+static void
+set_limit(BifangFragment *f, const BifangGrouping *g, const List *vars, const Keys *keys,
+		  BfGrouping *how)
+{
+	const BifangField *field;
+	const Expr *var;
+	int k = 0;
+
+	how->limit = (BfGroupLimit){g->range, .key = -1};
+	if (g->first_order == NULL)
+		return;
+	while (((const Var *) ((const BifangRowKey *) list_nth(g->keys, k))->expr)->varattno !=
+		   ((const Var *) g->first_order->expr)->varattno)
+		k++;
+	var = list_nth(vars, k);
+	field = bifang_fragment_field(f, var);
+	for (int i = 0; i < list_length(keys->lanes); i++)
+		if (list_nth_int(keys->lanes, i) == field->lane)
+			how->limit.key = i;
+	if (how->limit.key < 0 || !bifang_orders_by_bits(field, g->first_order))
+		how->limit.range = NULL;
+	how->limit.descending = bifang_row_key_descends(g->first_order);
+	how->limit.nulls_first = g->first_order->nulls_first;
+}
+
 static void
 use_cache(const BifangGrouping *g, const BifangFragment *f, BfGrouping *how)
 {
@@ -231,20 +258,33 @@ bifang_add_group(BifangFragment *f, const BifangGrouping *g)
 	BifangCalls calls = {f, results};
 	Keys keys = {NIL, list_make1_int(0)};
 	int at = 0;
+	Bitmapset *dependent;
+	List *key_exprs;
+	List *key_values;
 	List *vars;
 
 	sort_for_calls(f, g);
+	key_exprs = bifang_fragment_resolve(f, bifang_row_key_exprs(g->keys));
+	dependent = bifang_group_rewrites && g->sets == NIL ? bifang_dependent_keys(key_exprs) : NULL;
+	/* Dependent keys are computed for each row too, since they may raise an error. */
 	vars = compute_arguments(f, g, &how);
 	for (int k = 0; k < list_length(g->keys); k++)
 	{
-		keys.lanes = bifang_equality_lanes(f, list_nth(vars, k), keys.lanes);
+		if (!bms_is_member(k, dependent))
+			keys.lanes = bifang_equality_lanes(f, list_nth(vars, k), keys.lanes);
 		keys.firsts = lappend_int(keys.firsts, list_length(keys.lanes));
 	}
 	how.n_keys = list_length(keys.lanes);
 	calls.n_lanes = how.n_keys + (g->sets != NIL);
 	for (; at < list_length(g->keys); at++)
-		results->outputs = lappend(
-			results->outputs, key_value(&calls, list_nth(vars, at), &keys, at, g->sets != NIL));
+		results->outputs = lappend(results->outputs, bms_is_member(at, dependent)
+														 ? NULL
+														 : key_value(&calls, list_nth(vars, at),
+																	 &keys, at, g->sets != NIL));
+	key_values = list_copy(results->outputs);
+	for (int k = -1; (k = bms_next_member(dependent, k)) >= 0;)
+		lfirst(list_nth_cell(results->outputs, k)) =
+			bifang_dependent_key_value(key_exprs, key_values, k);
 	for (int i = 0; i < list_length(g->others); i++)
 		results->outputs =
 			lappend(results->outputs,
@@ -264,6 +304,7 @@ bifang_add_group(BifangFragment *f, const BifangGrouping *g)
 																		 bifang_form(INT8OID, -1),
 																		 .lane = how.n_keys}));
 	how.keys = bifang_numbers_of(keys.lanes);
+	set_limit(f, g, vars, &keys, &how);
 	how.sets = masks_of(g->sets, &keys);
 	how.n_calls = list_length(calls.list);
 	how.calls = bifang_calls_array(&calls);

@@ -55,6 +55,8 @@ extern bool bifang_has_subplan(const void *e);
 
 /* ---- sorting (sort.c) ---- */
 
+/* Returns the Limit above the node if the node may skip the rows beyond it, and else NULL. */
+extern const Limit *bifang_limit_of(const BifangSubstitute *s);
 extern void bifang_add_sort(BifangNode *n, BifangFragment *f, const List *keys);
 /*
  * Keeps the order of a node whose input is sorted by n keys. Sets s->order if the rows have to be

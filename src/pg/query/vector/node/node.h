@@ -52,7 +52,9 @@ typedef struct BifangNodeDemands
 	bool scrolls;		/* the node must return to a mark of a merge join */
 	bool rechecked;		/* the node reruns for single rows that were changed concurrently */
 	const Limit *limit; /* the Limit that takes the node's first rows; may be NULL */
-	Bitmapset *unused;	/* columns that a join above does not need */
+	/* The sort that reads the node's rows, if it gives only its first ones; else NULL. */
+	const struct BifangSubstitute *top_sort;
+	Bitmapset *unused; /* columns that a join above does not need */
 	/* Sorts may be skipped: order matters only in that rows should keep their stored order. */
 	bool spares_sorts;
 	/* An ancestor or a cursor's client may change a setting between two rows of the node. */

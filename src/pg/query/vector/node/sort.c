@@ -9,14 +9,19 @@
 #include "pg/server/lists.h"
 #include "pg/server/settings.h"
 
+const Limit *
+bifang_limit_of(const BifangSubstitute *s)
+{
+	return bifang_top_n && !bifang_plan_has_effects(s->place.statement, bifang_replaced_node(s))
+			   ? s->place.limit
+			   : NULL;
+}
+
 /* Under a limit, the outputs are computed only for the rows that are left. */
 void
 bifang_add_sort(BifangNode *n, BifangFragment *f, const List *keys)
 {
-	const bool may_skip =
-		bifang_top_n && !bifang_plan_has_effects(n->substitute->place.statement,
-												 bifang_replaced_node(n->substitute));
-	const Limit *limit = may_skip ? n->substitute->place.limit : NULL;
+	const Limit *limit = bifang_limit_of(n->substitute);
 	List *exprs = bifang_row_key_exprs(keys);
 	List *vars = limit != NULL ? bifang_fragment_compute(f, NIL, exprs)
 							   : bifang_fragment_compute_all(f, exprs);
@@ -53,6 +58,7 @@ accept_node(BifangSubstitute *s)
 
 	s->order = bifang_order_of_plan(plan);
 	bifang_reads_all(s, false);
+	s->below[0].top_sort = s->place.limit != NULL ? s : NULL;
 	if (IsA(plan, IncrementalSort) && bifang_order_of_plan(plan->lefttree) == NIL)
 		return "its input is sorted in part";
 	return bifang_order_refusal(s->order);
