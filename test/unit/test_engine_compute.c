@@ -3,10 +3,13 @@
  * every fault. That expressions mean what SQL means is tested against the server, by TAP.
  */
 #include <fnmatch.h>
+#include <stdlib.h>
 
 #include "engine/compute/aggregate.h"
 #include "engine/compute/feed.h"
+#include "engine/compute/hash.h"
 #include "engine/compute/key_set.h"
+#include "engine/compute/text_table.h"
 #include "engine/compute/top.h"
 #include "unit/lib/faults.h"
 #include "unit/lib/runner.h"
@@ -61,6 +64,57 @@ check_groups(int64_t first, int64_t drift, size_t shortcut)
 		for (uint32_t b = 0; b < a; b++)
 			REQUIRE(!same_int(bf_groups_key(g, a, 0), bf_groups_key(g, b, 0)) ||
 					!same_int(bf_groups_key(g, a, 1), bf_groups_key(g, b, 1)));
+}
+
+/* Under the seed 0, these texts all have the word of the empty one. */
+TEST(compute_texts_with_one_hash_stay_apart)
+{
+	static const uint8_t bytes[4][16] = {{1}, {2}, {3}, {4}};
+	const uint64_t rows[BF_VALIDITY_WORDS] = {0x3ff};
+	BfView texts[10];
+	uint32_t ids[10];
+	BfiTextTable t;
+
+	REQUIRE_OK(bfi_text_table_init(test_arena(), test_arena(), 0, &t, &test_err));
+	for (uint32_t batch = 0; batch < 3; batch++)
+	{
+		for (uint32_t i = 0; i < 10; i++)
+			texts[i] =
+				i % 5 < 4 ? (BfView){bytes[i % 5], 16} : (BfView){*bytes, batch > 0 ? 0 : 16};
+		REQUIRE_OK(bfi_text_table_find(&t, texts, rows, 10, ids, &test_err));
+		for (int32_t i = 0; i < 10; i++)
+			EXPECT(bf_view_equal(bfi_text_table_texts(&t)[ids[i]], texts[i]));
+		EXPECT(t.hashes.n == 4 + (batch > 0));
+		EXPECT(*bfi_word_table_tuple(&t.hashes, 3) == 3);
+	}
+}
+
+static int
+compare_words(const void *a, const void *b)
+{
+	return memcmp(a, b, sizeof(int64_t));
+}
+
+/* The texts are zeros of each length, with at most one other byte. */
+TEST(compute_text_hashes_see_each_byte)
+{
+	static int64_t words[100 * 103 / 2];
+	const uint64_t rows[BF_VALIDITY_WORDS] = {1};
+	size_t n = 0;
+
+	for (uint32_t len = 1; len <= 100; len++)
+		for (uint32_t at = 0; at <= len; at++)
+		{
+			uint8_t *bytes = bf_arena_alloc(test_arena(), len);
+			const BfLane l = {BF_LANE_BYTES, .data.views = &(BfView){bytes, len}};
+
+			for (uint32_t i = 0; i < len; i++)
+				bytes[i] = i == at;
+			EXPECT(bf_hash_texts(&l, BF_HASH_SEED, rows, 1, &(uint16_t){0}, &words[n++]) == 1);
+		}
+	qsort(words, n, sizeof *words, compare_words);
+	while (--n > 0)
+		EXPECT(words[n] != words[n - 1]);
 }
 
 TEST(compute_groups_as_keys_wander)

@@ -246,6 +246,40 @@ TEST(engine_group_divides_a_partition_again)
 	}
 }
 
+/* Once the table is full, each run of equal keys goes to the partitions as one state. */
+TEST(engine_group_merges_runs)
+{
+	for (int32_t n_keys = 1; n_keys <= KEYS_MAX; n_keys++)
+	{
+		TestTable *t = test_random_table(100000, false);
+		Group g = {{.n_keys = n_keys}, .keys = {TEST_ID, TEST_TEXT, TEST_INT}};
+		TestEngine *e = test_engine(1, true);
+		TestNode *node;
+
+		/* Each key has several runs, and some runs differ in one key only. */
+		for (int32_t i = 1; i < t->n; i++)
+		{
+			const bool repeats = !test_one_in(4);
+
+			test_row(t, i)[TEST_ID] =
+				(BfCell){test_one_in(50), .v.i = i % 60000 * INT64_C(1000003)};
+			for (int32_t k = 0; k < n_keys; k++)
+				if (repeats || test_one_in(4))
+					test_row(t, i)[g.keys[k]] = test_row(t, i - 1)[g.keys[k]];
+		}
+		while (g.how.n_calls < n_keys - 1)
+			g.how.n_calls += test_random_fold(t, (BfCallKind) test_below(BF_CALL_VARIANCE),
+											  &g.calls[g.how.n_calls]);
+		node = group_node(&g, test_source(t));
+		if (test_build(e, node) != BF_OK || test_read(node, false) != BF_OK)
+			test_fail(__FILE__, __LINE__, "%s", test_err.text);
+		EXPECT(node->op->count.partitioned_rows > 0);
+		EXPECT(n_keys > 1 || node->op->count.partitioned_rows < t->n / 2);
+		test_engine_end(e);
+		test_case_end();
+	}
+}
+
 /* The values of one group do not fit in memory, so histograms narrow them. */
 TEST(engine_group_percentiles_of_a_large_group)
 {

@@ -130,20 +130,12 @@ neutral(const BfiFold *f)
 	}
 }
 
-/* Into g->ids; new groups get their first state. */
-BfStatus
-bfi_aggregate_find_groups(BfAggregate *g, const BfLane *const *keys, const uint64_t *rows,
-						  int32_t n, BfError *err)
+/* Gives the groups from `known` on their first state. */
+static BfStatus
+begin_groups(BfAggregate *g, uint32_t known, BfError *err)
 {
-	uint32_t known = bf_aggregate_groups(g);
-	bool in_order = g->what.n_folds > 0;
-	size_t now;
+	const size_t now = bf_aggregate_groups(g);
 
-	if (g->groups == NULL)
-		BF_TRY(bfi_aggregate_begin(g, err));
-	if (g->what.n_keys > 0)
-		BF_TRY((in_order ? bf_groups_find : bf_groups_add)(g->groups, keys, rows, n, g->ids, err));
-	now = bf_aggregate_groups(g);
 	for (BfiFold *f = g->folds; now > known && f < g->folds + g->what.n_folds; f++)
 	{
 		const bool has_extras = sums_ints(f) || bfi_fold_spreads(f) || f->kind == BF_FOLD_PICK;
@@ -159,6 +151,21 @@ bfi_aggregate_find_groups(BfAggregate *g, const BfLane *const *keys, const uint6
 			BFI_RESULTS(f)[group] = first;
 	}
 	return BF_OK;
+}
+
+/* Into g->ids. */
+BfStatus
+bfi_aggregate_find_groups(BfAggregate *g, const BfLane *const *keys, const uint64_t *rows,
+						  int32_t n, BfError *err)
+{
+	const uint32_t known = bf_aggregate_groups(g);
+	const bool in_order = g->what.n_folds > 0;
+
+	if (g->groups == NULL)
+		BF_TRY(bfi_aggregate_begin(g, err));
+	if (g->what.n_keys > 0)
+		BF_TRY((in_order ? bf_groups_find : bf_groups_add)(g->groups, keys, rows, n, g->ids, err));
+	return begin_groups(g, known, err);
 }
 
 /* ---- folding ---- */
@@ -439,6 +446,22 @@ bf_aggregate_add(BfAggregate *g, const uint64_t *rows, int32_t n, BfError *err)
 }
 
 BfStatus
+bf_aggregate_add_runs(BfAggregate *g, const uint64_t *rows, int32_t n, BfError *err)
+{
+	const BfLane *keys[BF_GROUPS_KEYS_MAX];
+
+	BF_ASSERT(g->what.n_keys > 0);
+	BF_TRY(bfi_aggregate_compute(g, rows, n, keys, err));
+	if (g->groups == NULL)
+		BF_TRY(bfi_aggregate_begin(g, err));
+	BF_TRY(bf_groups_of_runs(g->groups, keys, rows, n, g->what.n_folds > 0 ? g->ids : NULL, err));
+	if (bf_aggregate_groups(g) == 0)
+		return BF_OK;
+	BF_TRY(begin_groups(g, 0, err));
+	return fold_all(g, rows, n, err);
+}
+
+BfStatus
 bf_aggregate_count_more(BfAggregate *g, int64_t rows, const int64_t *values, BfError *err)
 {
 	BF_ASSERT(g->what.n_keys == 0 && g->what.n_folds > 0 && rows >= 0);
@@ -480,6 +503,12 @@ size_t
 bf_aggregate_hashed_bytes(const BfAggregate *g)
 {
 	return g->groups != NULL && bf_groups_hashes(g->groups) ? bytes_of(g) : 0;
+}
+
+int32_t
+bf_aggregate_repeats(const BfAggregate *g)
+{
+	return g->groups == NULL ? 0 : bf_groups_repeats(g->groups);
 }
 
 void

@@ -95,6 +95,10 @@ extern BfStatus bf_aggregate_new(BfArena *a, const BfAggregation *what, BfAggreg
  * has overflowed. */
 extern BfStatus
 bf_aggregate_add(BfAggregate *g, const uint64_t *rows, int32_t n, BfError *err) BF_MUST_CHECK;
+/* Like bf_aggregate_add, but with the groups of bf_groups_of_runs(): an empty aggregate gets one
+ * for each run of equal keys, or stays empty. It must be emptied before it takes more. */
+extern BfStatus
+bf_aggregate_add_runs(BfAggregate *g, const uint64_t *rows, int32_t n, BfError *err) BF_MUST_CHECK;
 /* Rows of which nothing is known but, by fold, how many values are to be counted. There are no
  * keys. */
 extern BfStatus bf_aggregate_count_more(BfAggregate *g, int64_t rows, const int64_t *values,
@@ -109,6 +113,8 @@ extern void bf_aggregate_set_result(BfAggregate *g, uint32_t group, int32_t fold
 /* Takes all of such an aggregate, and clears it. */
 extern BfStatus bf_aggregate_merge(BfAggregate *g, BfAggregate *from, BfError *err) BF_MUST_CHECK;
 
+/* See bf_groups_repeats(). */
+extern int32_t bf_aggregate_repeats(const BfAggregate *g);
 /* Has it reached bytes_max? A batch is always taken whole. */
 extern bool bf_aggregate_full(const BfAggregate *g);
 /* Its size, or 0 if it finds groups without hashing. */

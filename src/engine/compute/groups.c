@@ -11,17 +11,18 @@
  */
 #include "engine/compute/groups.h"
 
-#include "base/map.h"
 #include "engine/compute/internal.h"
+#include "engine/compute/text_table.h"
 #include "kernels/kernels.h"
 
-/* Rows whose slots are on their way from memory. */
-#define ROWS_AHEAD 16
 /* Of a dictionary so small all entries get a number, and rows need no words. */
 #define FEW_ENTRIES 256
-/* Where runs of equal keys save less than half the rows, so many batches are not searched for them.
+/* Where runs of equal keys save less than a third of the rows, so many batches are not searched for
+ * them.
  */
 #define RUNS_REST 31
+
+static_assert(BF_GROUPS_KEYS_MAX < BFI_TUPLE_WORDS_MAX, "a tuple has one more word, for NULLs");
 
 typedef struct Key
 {
@@ -29,8 +30,7 @@ typedef struct Key
 	BfLane words; /* of the batch; INT */
 	int64_t *room;
 	/* BYTES */
-	BfMap numbers;
-	BfBuffer *texts;   /* BfView by number */
+	BfiTextTable texts;
 	BfBuffer *entries; /* uint32_t by code: number + 1, 0 = not looked up */
 	uint64_t epoch;
 	const uint32_t *codes; /* of the batch, instead of words.data; NULL: none */
@@ -42,21 +42,18 @@ typedef struct Key
 struct BfGroups
 {
 	BfArena *arena; /* borrowed */
-	uint64_t seed;
 	int32_t n_keys;
 	Key *keys;
-	uint32_t n;
-	BfBuffer *words;	/* per group: n_keys words, then one with a bit for each NULL */
-	BfBuffer *slots;	/* uint32_t: group + 1, 0 = free; a power of two, at most half full */
-	BfBuffer *shortcut; /* likewise, by place; empty: there is none */
+	BfiWordTable table; /* per group: n_keys words, then one with a bit for each NULL */
+	BfBuffer *shortcut; /* uint32_t by place: group + 1, 0 = free; empty: there is none */
 	BfBuffer *seen;		/* a bit by place for keys that may have no group yet; or empty */
 	uint32_t n_seen;
 	int32_t runs_rest;
-	bool in_table; /* the slots have all groups */
+	int32_t n_repeats;
 	size_t places_max;
 	size_t places_allowed; /* at the beginning */
 	BfArena *texts;		   /* owned by the other */
-	int64_t *hashes;	   /* of a batch of rows or groups, and behind them as many words */
+	int64_t *nulls;		   /* the last words of the rows of a batch; NULL until needed */
 };
 
 #define U32(buffer) ((uint32_t *) (void *) (buffer)->data)
@@ -71,21 +68,20 @@ bf_groups_new(BfArena *a, int32_t n_keys, size_t shortcut_bytes, BfGroups **out,
 	BF_NEW(a, g, 1, err);
 	g->arena = a;
 	g->n_keys = n_keys;
+	g->table = (BfiWordTable){.n_words = n_keys + 1, .n_hashed = n_keys};
 	g->places_max = (shortcut_bytes < UINT32_MAX ? shortcut_bytes : UINT32_MAX) / sizeof(uint32_t);
 	g->places_allowed = g->places_max;
 	BF_TRY(bf_arena_child(a, "keys", SIZE_MAX, &g->texts, err));
 	bf_arena_dense(g->texts);
 	if (n_keys > 0)
-		BF_TRY(host->random(host, &g->seed, sizeof g->seed, err));
+		BF_TRY(host->random(host, &g->table.seed, sizeof g->table.seed, err));
 	BF_NEW(a, g->keys, n_keys, err);
-	BF_TRY(bf_buffer_new(a, SIZE_MAX, &g->words, err));
-	BF_TRY(bf_buffer_new(a, SIZE_MAX, &g->slots, err));
+	BF_TRY(bfi_word_table_init(a, &g->table, err));
 	BF_TRY(bf_buffer_new(a, SIZE_MAX, &g->shortcut, err));
 	BF_TRY(bf_buffer_new(a, SIZE_MAX, &g->seen, err));
 	for (Key *k = g->keys; k < g->keys + n_keys; k++)
 	{
-		bf_map_init(&k->numbers, a, g->seed);
-		BF_TRY(bf_buffer_new(a, SIZE_MAX, &k->texts, err));
+		BF_TRY(bfi_text_table_init(a, g->texts, g->table.seed, &k->texts, err));
 		BF_TRY(bf_buffer_new(a, SIZE_MAX, &k->entries, err));
 	}
 	*out = g;
@@ -95,110 +91,47 @@ bf_groups_new(BfArena *a, int32_t n_keys, size_t shortcut_bytes, BfGroups **out,
 void
 bf_groups_empty(BfGroups *g)
 {
-	g->in_table = false;
-	g->words->len = g->shortcut->len = g->seen->len = g->n = g->n_seen = 0;
+	bfi_word_table_empty(&g->table);
+	g->shortcut->len = g->seen->len = g->n_seen = 0;
 	g->places_max = g->places_allowed;
 	bf_arena_reset(g->texts);
 	for (Key *k = g->keys; k < g->keys + g->n_keys; k++)
 	{
-		bf_map_clear(&k->numbers);
-		k->texts->len = k->entries->len = k->size = 0;
+		bfi_text_table_empty(&k->texts);
+		k->entries->len = k->size = 0;
 	}
 }
 
 /* ---- keys as words ---- */
 
+/* Numbers n entries of a dictionary. */
 static BfStatus
-number_of_hashed(BfArena *a, Key *k, BfView text, uint64_t hash, int64_t *number, BfError *err)
+number_entries(Key *k, const BfLane *l, const uint32_t *codes, int32_t n, BfError *err)
 {
-	int64_t *found = bf_map_find(&k->numbers, text.ptr, text.len, hash);
+	BfView texts[BF_BATCH_ROWS];
+	uint64_t rows[BF_VALIDITY_WORDS];
+	uint32_t numbers[BF_BATCH_ROWS];
 
-	if (found == NULL)
-	{
-		BF_TRY_PTR(a, text.ptr, bf_arena_memdup(a, text.ptr, text.len), err);
-		BF_TRY(bf_buffer_append(k->texts, &text, sizeof text, err));
-		BF_TRY(
-			bf_map_put_borrowed(&k->numbers, text.ptr, text.len, hash, k->numbers.n, &found, err));
-	}
-	BF_ASSERT(k->texts->len == k->numbers.n * sizeof text);
-	*number = *found;
-	return BF_OK;
-}
-
-static BfStatus
-number_of_text(BfArena *a, Key *k, BfView text, int64_t *number, BfError *err)
-{
-	return number_of_hashed(a, k, text, bf_map_hash(&k->numbers, text.ptr, text.len), number, err);
-}
-
-/* A word of rows at a time, so that their slots are on the way from memory together. */
-static BfStatus
-number_word(BfArena *a, Key *k, const BfView *texts, uint64_t rows, int64_t *out, BfError *err)
-{
-	uint64_t hashes[64];
-
-	for (uint64_t left = rows; left != 0; left &= left - 1)
-	{
-		const int i = __builtin_ctzll(left);
-
-		hashes[i] = bf_map_hash(&k->numbers, texts[i].ptr, texts[i].len);
-		bf_map_prefetch(&k->numbers, hashes[i]);
-	}
-	for (uint64_t left = rows; left != 0; left &= left - 1)
-		__builtin_prefetch(
-			k->numbers.slots[hashes[__builtin_ctzll(left)] & (k->numbers.n_slots - 1)].key.bytes);
-	for (; rows != 0; rows &= rows - 1)
-	{
-		const int i = __builtin_ctzll(rows);
-
-		BF_TRY(number_of_hashed(a, k, texts[i], hashes[i], &out[i], err));
-	}
-	return BF_OK;
-}
-
-/* Numbers the entries that a word of rows is the first to use. */
-static BfStatus
-number_entries(BfArena *a, Key *k, const BfLane *l, const uint32_t *codes, uint64_t rows,
-			   BfError *err)
-{
-	uint32_t *entries = U32(k->entries);
-	uint32_t unknown[64];
-	BfView texts[64];
-	int64_t numbers[64];
-	int n = 0;
-
-	for (; rows != 0; rows &= rows - 1)
-	{
-		unknown[n] = codes[__builtin_ctzll(rows)];
-		BF_ASSERT(unknown[n] < (uint32_t) l->n_entries);
-		n += entries[unknown[n]] == 0;
-	}
 	if (n == 0)
 		return BF_OK;
-	for (int i = 0; i < n; i++)
-		texts[i] = l->data.views[unknown[i]];
-	BF_TRY(number_word(a, k, texts, UINT64_MAX >> (64 - n), numbers, err));
-	for (int i = 0; i < n; i++)
-		entries[unknown[i]] = (uint32_t) numbers[i] + 1;
+	for (int32_t i = 0; i < n; i++)
+		texts[i] = l->data.views[codes[i]];
+	bf_bits_first(rows, n, BF_VALIDITY_WORDS);
+	BF_TRY(bfi_text_table_find(&k->texts, texts, rows, n, numbers, err));
+	for (int32_t i = 0; i < n; i++)
+		U32(k->entries)[codes[i]] = numbers[i] + 1;
 	return BF_OK;
 }
 
 static BfStatus
-number_texts(BfArena *a, Key *k, const BfLane *l, const uint64_t *rows, int32_t n, BfError *err)
+number_codes(Key *k, const BfLane *l, const uint64_t *rows, int32_t n, BfError *err)
 {
-	uint64_t wanted[BF_VALIDITY_WORDS];
 	const uint32_t *codes = l->codes;
+	uint32_t unknown[BF_BATCH_ROWS];
 	int64_t *out = k->room;
+	int32_t n_unknown = 0;
 	uint32_t *entries;
 
-	for (int32_t w = 0; w < bf_lane_words(n); w++)
-		wanted[w] = rows[w] & bf_lane_valid(l, w);
-	if (codes == NULL)
-	{
-		for (int32_t w = 0; w < bf_lane_words(n); w++)
-			BF_TRY(number_word(a, k, l->data.views + w * 64, wanted[w], out + w * 64, err));
-		return BF_OK;
-	}
 	if (k->epoch != l->epoch)
 		k->entries->len = 0;
 	k->epoch = l->epoch;
@@ -208,15 +141,32 @@ number_texts(BfArena *a, Key *k, const BfLane *l, const uint64_t *rows, int32_t 
 	{
 		k->codes = codes;
 		for (int32_t i = l->n_entries - 1; i >= 0 && entries[i] == 0; i--)
-		{
-			BF_TRY(number_of_text(a, k, l->data.views[i], out, err));
-			entries[i] = (uint32_t) *out + 1;
-		}
-		return BF_OK;
+			unknown[n_unknown++] = (uint32_t) i;
+		return number_entries(k, l, unknown, n_unknown, err);
 	}
+	BF_EACH_ROW(rows, n, {
+		BF_ASSERT(codes[i] < (uint32_t) l->n_entries);
+		unknown[n_unknown] = codes[i];
+		n_unknown += entries[codes[i]] == 0;
+	});
+	BF_TRY(number_entries(k, l, unknown, n_unknown, err));
+	BF_EACH_ROW(rows, n, out[i] = entries[codes[i]] - 1);
+	return BF_OK;
+}
+
+static BfStatus
+number_texts(Key *k, const BfLane *l, const uint64_t *rows, int32_t n, BfError *err)
+{
+	uint64_t wanted[BF_VALIDITY_WORDS];
+	uint32_t numbers[BF_BATCH_ROWS];
+	int64_t *out = k->room;
+
 	for (int32_t w = 0; w < bf_lane_words(n); w++)
-		BF_TRY(number_entries(a, k, l, codes + w * 64, wanted[w], err));
-	BF_EACH_ROW(wanted, n, out[i] = entries[codes[i]] - 1);
+		wanted[w] = rows[w] & bf_lane_valid(l, w);
+	if (l->codes != NULL)
+		return number_codes(k, l, wanted, n, err);
+	BF_TRY(bfi_text_table_find(&k->texts, l->data.views, wanted, n, numbers, err));
+	BF_EACH_ROW(wanted, n, out[i] = numbers[i]);
 	return BF_OK;
 }
 
@@ -239,9 +189,9 @@ make_words(const BfGroups *g, Key *k, const BfLane *l, const uint64_t *rows, int
 		memcpy(k->room, l->data.floats, (size_t) n * sizeof *k->room);
 		return BF_OK;
 	}
-	BF_TRY(number_texts(g->texts, k, l, rows, n, err));
+	BF_TRY(number_texts(k, l, rows, n, err));
 	k->words.low = 0;
-	k->words.high = k->numbers.n > 0 ? k->numbers.n - 1 : 0;
+	k->words.high = k->texts.hashes.n > 0 ? k->texts.hashes.n - 1 : 0;
 	return BF_OK;
 }
 
@@ -260,7 +210,7 @@ words_of_row(const BfGroups *g, int64_t row, int64_t *words)
 	{
 		bool valid = bf_valid(g->keys[k].words.valid, (int32_t) row);
 
-		words[k] = valid ? word_of_row(&g->keys[k], row) : (int64_t) g->seed;
+		words[k] = valid ? word_of_row(&g->keys[k], row) : (int64_t) g->table.seed;
 		nulls |= (int64_t) !valid << k;
 	}
 	words[g->n_keys] = nulls;
@@ -271,136 +221,51 @@ words_of_row(const BfGroups *g, int64_t row, int64_t *words)
 static inline const int64_t *
 words_of(const BfGroups *g, uint32_t group)
 {
-	BF_ASSERT(group < g->n);
-	return (const int64_t *) (const void *) g->words->data +
-		   (size_t) group * ((size_t) g->n_keys + 1);
-}
-
-/* Takes the words of one more key into the hashes. */
-static void
-mix(const BfGroups *g, int32_t key, const int64_t *words, int32_t n)
-{
-	for (int32_t i = 0; key == 0 && i < n; i++)
-		g->hashes[i] = (int64_t) g->seed;
-	bf_kernels()->hash(words, g->hashes, n, g->hashes);
+	BF_ASSERT(group < g->table.n);
+	return bfi_word_table_tuple(&g->table, group);
 }
 
 /* Sets the words of the rows by key, and behind those their bits for NULLs. */
-static void
-hash_rows(const BfGroups *g, const uint64_t *rows, int32_t n, const int64_t **words)
+static BfStatus
+words_of_rows(BfGroups *g, const uint64_t *rows, int32_t n, const int64_t **words, BfError *err)
 {
-	int64_t *nulls = g->hashes + BF_BATCH_ROWS;
-
-	memset(nulls, 0, (size_t) n * sizeof *nulls);
+	words[g->n_keys] = bf_lane_zeros()->data.ints;
 	for (int32_t key = 0; key < g->n_keys; key++)
 	{
 		const Key *k = &g->keys[key];
-		bool plain = k->codes == NULL && k->words.valid == NULL;
 
-		if (!plain)
-			BF_EACH_ROW(rows, n, {
-				const bool valid = bf_valid(k->words.valid, (int32_t) i);
-
-				k->room[i] = valid ? word_of_row(k, i) : (int64_t) g->seed;
-				nulls[i] |= (int64_t) !valid << key;
-			});
-		words[key] = plain ? k->words.data.ints : k->room;
-		mix(g, key, words[key], n);
-	}
-	words[g->n_keys] = nulls;
-}
-
-/* One copy for each small number of keys. There is room for all rows to be new groups. */
-static inline __attribute__((always_inline)) void
-find_hashed(BfGroups *g, const int64_t *const *words, const uint16_t *list, int32_t n,
-			uint32_t *restrict ids, const size_t n_words)
-{
-	const size_t mask = g->slots->len / sizeof(uint32_t) - 1;
-	const int64_t *hashes = g->hashes;
-	uint32_t *restrict slots = U32(g->slots);
-	int64_t *restrict stored = (int64_t *) (void *) g->words->data;
-	uint32_t n_groups = g->n;
-
-	for (int32_t at = 0; at < n; at++)
-	{
-		const size_t row = list[at];
-		size_t slot = (size_t) hashes[row] & mask;
-
-		if (at + ROWS_AHEAD < n)
+		words[key] = k->codes == NULL && k->words.valid == NULL ? k->words.data.ints : k->room;
+		if (k->words.valid == NULL)
 		{
-			const uint32_t soon = slots[(size_t) hashes[list[at + ROWS_AHEAD / 2]] & mask];
-
-			__builtin_prefetch(&slots[(size_t) hashes[list[at + ROWS_AHEAD]] & mask]);
-			__builtin_prefetch(stored + (soon - (soon > 0)) * n_words);
+			if (k->codes != NULL)
+				BF_EACH_ROW(rows, n, k->room[i] = word_of_row(k, i));
+			continue;
 		}
-		for (; slots[slot] != 0; slot = (slot + 1) & mask)
-		{
-			int64_t differ = 0;
+		if (g->nulls == NULL)
+			BF_NEW_RAW(g->arena, g->nulls, BF_BATCH_ROWS, err);
+		if (words[g->n_keys] != g->nulls)
+			words[g->n_keys] = memset(g->nulls, 0, (size_t) n * sizeof *g->nulls);
+		BF_EACH_ROW(rows, n, {
+			const bool valid = bf_valid(k->words.valid, (int32_t) i);
 
-#pragma GCC unroll 4
-			for (size_t k = 0; k < n_words; k++)
-				differ |= stored[(slots[slot] - 1) * n_words + k] ^ words[k][row];
-			if (differ == 0)
-				break;
-		}
-		if (slots[slot] == 0)
-		{
-#pragma GCC unroll 4
-			for (size_t k = 0; k < n_words; k++)
-				stored[n_groups * n_words + k] = words[k][row];
-			slots[slot] = ++n_groups;
-		}
-		ids[row] = slots[slot] - 1;
-	}
-	g->n = n_groups;
-	g->words->len = n_groups * n_words * sizeof *stored;
-}
-
-static void
-place_group(const BfGroups *g, uint32_t group, uint32_t i)
-{
-	const size_t mask = g->slots->len / sizeof(uint32_t) - 1;
-	size_t slot = (size_t) g->hashes[i] & mask;
-
-	__builtin_prefetch(&U32(g->slots)[(size_t) g->hashes[i + ROWS_AHEAD] & mask]);
-	while (U32(g->slots)[slot] != 0)
-		slot = (slot + 1) & mask;
-	U32(g->slots)[slot] = group + 1;
-}
-
-/* Afterwards it is at most half full, and has room for a batch of new groups. */
-static BfStatus
-fit_table(BfGroups *g, int32_t n_more, BfError *err)
-{
-	size_t bytes = 1024;
-
-	BF_NEVER(err, g->n > INT32_MAX);
-	while (bytes <= ((size_t) g->n + (size_t) n_more) * 2 * sizeof(uint32_t))
-		bytes *= 2;
-	if (bytes <= g->slots->len && g->in_table)
-		return BF_OK;
-	if (g->hashes == NULL)
-		BF_NEW(g->arena, g->hashes, 2 * BF_BATCH_ROWS, err);
-	bytes = bytes < g->slots->len ? g->slots->len : bytes;
-	g->in_table = true;
-	g->slots->len = 0;
-	BF_TRY(bf_buffer_grow(g->slots, bytes, err));
-	for (uint32_t first = 0; first < g->n; first += BF_BATCH_ROWS)
-	{
-		uint32_t n = g->n - first < BF_BATCH_ROWS ? g->n - first : BF_BATCH_ROWS;
-		int64_t *words = g->hashes + BF_BATCH_ROWS;
-
-		BF_TRY(bf_check_cancel(bf_arena_host(g->arena), err));
-		for (int32_t key = 0; key < g->n_keys; key++)
-		{
-			for (uint32_t i = 0; i < n; i++)
-				words[i] = words_of(g, first + i)[key];
-			mix(g, key, words, (int32_t) n);
-		}
-		for (uint32_t i = 0; i < n; i++)
-			place_group(g, first + i, i);
+			k->room[i] = valid ? word_of_row(k, i) : (int64_t) g->table.seed;
+			g->nulls[i] |= (int64_t) !valid << key;
+		});
 	}
 	return BF_OK;
+}
+
+static BfStatus
+find_in_table(BfGroups *g, const uint64_t *rows, int32_t n, uint32_t *ids, BfError *err)
+{
+	const int64_t *words[BF_GROUPS_KEYS_MAX + 1];
+	uint16_t list[BF_BATCH_ROWS];
+	const int32_t n_listed = bf_bits_list(rows, n, list);
+
+	if (n_listed == 0)
+		return BF_OK;
+	BF_TRY(words_of_rows(g, rows, n, words, err));
+	return bfi_word_table_find(&g->table, words, list, n_listed, ids, err);
 }
 
 /* ---- the shortcut ---- */
@@ -459,18 +324,18 @@ bf_groups_settle(BfGroups *g, BfError *err)
 
 	if (g->n_seen == 0)
 		return BF_OK;
-	BF_TRY(bf_buffer_reserve(g->words, (size_t) g->n_seen * 2 * sizeof *words, err));
-	words = (int64_t *) (void *) g->words->data;
+	BF_TRY(bf_buffer_reserve(g->table.words, (size_t) g->n_seen * 2 * sizeof *words, err));
+	words = (int64_t *) (void *) g->table.words->data;
 	k = *g->keys; /* which no store can change */
 	for (uint32_t place = 0; place <= k.size; place++)
 		if ((shortcut[place] | (seen[place / 32] >> place % 32 & 1)) != 0)
 		{
-			*words++ = place == k.size ? (int64_t) g->seed : k.base + place;
+			*words++ = place == k.size ? (int64_t) g->table.seed : k.base + place;
 			*words++ = place == k.size;
 			shortcut[place] = ++n;
 		}
-	g->n = n;
-	g->words->len = (size_t) g->n * 2 * sizeof *words;
+	g->table.n = n;
+	g->table.words->len = (size_t) g->table.n * 2 * sizeof *words;
 	g->seen->len = g->n_seen = 0;
 	return BF_OK;
 }
@@ -503,7 +368,7 @@ fit_shortcut(BfGroups *g, BfError *err)
 	if (g->shortcut->len > 0)
 		return BF_OK;
 	BF_TRY(bf_buffer_grow(g->shortcut, places * sizeof(uint32_t), err));
-	for (uint32_t group = 0; group < g->n; group++)
+	for (uint32_t group = 0; group < g->table.n; group++)
 		*place_of(g, words_of(g, group)) = group + 1;
 	return BF_OK;
 }
@@ -595,8 +460,8 @@ look_up(const BfGroups *g, const uint64_t *rows, int32_t n, uint32_t *ids)
 
 	if (g->n_keys == 0)
 	{
-		BF_EACH_ROW(rows, n, ids[i] = g->n - 1);
-		return g->n > 0;
+		BF_EACH_ROW(rows, n, ids[i] = g->table.n - 1);
+		return g->table.n > 0;
 	}
 	if (n >= FEW_ENTRIES && has_few_codes(g) && bf_validity_count(rows, n) > n / 2)
 		return look_up_codes(g, rows, n, ids);
@@ -620,10 +485,38 @@ find_row(BfGroups *g, int64_t row, uint32_t *id, BfError *err)
 	slot = place_of(g, words);
 	if (*slot == 0)
 	{
-		BF_TRY(bf_buffer_append(g->words, words, ((size_t) g->n_keys + 1) * sizeof *words, err));
-		*slot = ++g->n;
+		BF_TRY(
+			bf_buffer_append(g->table.words, words, ((size_t) g->n_keys + 1) * sizeof *words, err));
+		*slot = ++g->table.n;
 	}
 	*id = *slot - 1;
+	return BF_OK;
+}
+
+/* Does the work of find_row() without a branch, for one text without NULLs of which many are new.
+ */
+static BfStatus
+find_fresh_texts(BfGroups *g, const uint64_t *rows, int32_t n, uint32_t *ids, BfError *err)
+{
+	const int64_t *numbers = g->keys->words.data.ints;
+	uint32_t *shortcut = U32(g->shortcut);
+	uint32_t n_groups = g->table.n;
+	int64_t *words;
+
+	BF_ASSERT(g->keys->base == 0);
+	BF_TRY(bf_buffer_reserve(g->table.words, (size_t) n * 2 * sizeof *words, err));
+	words = bfi_word_table_tuple(&g->table, 0);
+	BF_EACH_ROW(rows, n, {
+		const uint32_t known = shortcut[numbers[i]];
+
+		words[(size_t) n_groups * 2] = numbers[i];
+		words[(size_t) n_groups * 2 + 1] = 0;
+		n_groups += known == 0;
+		shortcut[numbers[i]] = known | (n_groups & -(uint32_t) (known == 0));
+		ids[i] = shortcut[numbers[i]] - 1;
+	});
+	g->table.n = n_groups;
+	g->table.words->len = (size_t) n_groups * 2 * sizeof *words;
 	return BF_OK;
 }
 
@@ -659,76 +552,73 @@ take_keys(BfGroups *g, const BfLane *const *keys, const uint64_t *rows, int32_t 
 }
 
 static BfStatus
-find_in_table(BfGroups *g, const uint64_t *rows, int32_t n, uint32_t *ids, BfError *err)
-{
-	const size_t n_words = (size_t) g->n_keys + 1;
-	const int64_t *words[BF_GROUPS_KEYS_MAX + 1];
-	uint16_t list[BF_BATCH_ROWS];
-	const int32_t n_listed = bf_bits_list(rows, n, list);
-
-	BF_TRY(fit_table(g, n_listed, err));
-	BF_TRY(bf_buffer_reserve(g->words, ((size_t) n_listed + 1) * n_words * sizeof(int64_t), err));
-	hash_rows(g, rows, n, words);
-	if (n_words == 2)
-		find_hashed(g, words, list, n_listed, ids, 2);
-	else if (n_words == 3)
-		find_hashed(g, words, list, n_listed, ids, 3);
-	else
-		find_hashed(g, words, list, n_listed, ids, n_words);
-	return BF_OK;
-}
-
-static BfStatus
 find_rows(BfGroups *g, const uint64_t *rows, int32_t n, uint32_t *ids, BfError *err)
 {
 	if (g->shortcut->len == 0)
 		return find_in_table(g, rows, n, ids, err);
+	if (g->n_keys == 1 && g->keys->kind == BF_LANE_BYTES && g->keys->codes == NULL &&
+		g->keys->words.valid == NULL && g->keys->texts.hashes.n > g->table.n + (uint32_t) n / 16)
+		return find_fresh_texts(g, rows, n, ids, err);
 	if (!look_up(g, rows, n, ids))
 		BF_EACH_ROW(rows, n, if (ids[i] == UINT32_MAX) BF_TRY(find_row(g, i, &ids[i], err)))
 	return BF_OK;
 }
 
-/* Sets a byte for each row whose key may differ from that of the row before it. */
+/* Sets the rows whose key may differ from that of the row before, and the first of each word. */
 static void
-mark_changes(const BfLane *l, int32_t n, uint8_t *restrict changes)
+mark_changes(const BfLane *l, int32_t n, uint64_t *changes)
 {
-	const uint32_t *restrict codes = l->codes;
-	const int64_t *restrict words = l->data.ints;
+	uint64_t same[BF_VALIDITY_WORDS] = {0};
+	int64_t codes[BF_BATCH_ROWS];
+	const int64_t *words = l->codes != NULL ? codes : l->data.ints;
 
-	if (codes != NULL)
-		for (int32_t i = 1; i < n; i++)
-			changes[i] |= codes[i] != codes[i - 1];
-	else if (l->kind != BF_LANE_BYTES)
-		for (int32_t i = 1; i < n; i++)
-			changes[i] |= bf_load64le(words + i) != bf_load64le(words + i - 1);
-	else if (!bf_lane_is_absent(l))
-		memset(changes, 1, (size_t) n);
+	if (bf_lane_is_absent(l))
+		return;
+	for (int32_t i = 0; l->codes != NULL && i < n; i++)
+		codes[i] = l->codes[i];
+	if (l->codes != NULL || l->kind != BF_LANE_BYTES)
+		bf_kernels()->equal(words, words + 1, n - 1, same);
+	for (int32_t w = 0; w < bf_lane_words(n); w++)
+		changes[w] |= ~(same[w] << 1) | (bf_lane_valid(l, w) ^ bf_lane_valid(l, w) << 1);
 }
 
-/* Joined rows often come in runs of equal keys. Sets the rows that begin one, unless most do. */
+/* Joined and sorted rows come in runs of equal keys. Sets the rows that begin one, unless most do.
+ */
 static bool
 find_runs(BfGroups *g, const BfLane *const *keys, const uint64_t *rows, int32_t n, uint64_t *firsts)
 {
-	uint8_t changes[BF_BATCH_ROWS];
+	int32_t n_runs;
 
-	if (g->n_keys < 2 || !g->in_table || g->runs_rest-- > 0)
+	if (n == 0 || g->runs_rest-- > 0)
 		return false;
-	memset(changes, 0, sizeof changes);
-	for (int32_t k = 0; k < g->n_keys; k++)
-		mark_changes(keys[k], n, changes);
 	for (int32_t w = 0; w < bf_lane_words(n); w++)
-	{
-		uint64_t word = ~(rows[w] << 1);
-
-		for (int32_t k = 0; k < g->n_keys; k++)
-			word |= bf_lane_valid(keys[k], w) ^ bf_lane_valid(keys[k], w) << 1;
-		/* The product gathers the low bits of eight bytes in the highest. */
-		for (int32_t i = 0; i < 64; i += 8)
-			word |= bf_load64le(changes + w * 64 + i) * UINT64_C(0x0102040810204080) >> 56 << i;
-		firsts[w] = rows[w] & word;
-	}
-	g->runs_rest = 2 * bf_validity_count(firsts, n) > bf_validity_count(rows, n) ? RUNS_REST : 0;
+		firsts[w] = ~(rows[w] << 1);
+	for (int32_t k = 0; k < g->n_keys; k++)
+		mark_changes(keys[k], n, firsts);
+	for (int32_t w = 0; w < bf_lane_words(n); w++)
+		firsts[w] &= rows[w];
+	n_runs = bf_validity_count(firsts, n);
+	g->runs_rest = 3 * n_runs > 2 * bf_validity_count(rows, n) ? RUNS_REST : 0;
 	return g->runs_rest == 0;
+}
+
+/* The shortcut is faster than the search for runs. */
+static bool
+skips_repeats(BfGroups *g, const BfLane *const *keys, const uint64_t *rows, int32_t n,
+			  uint64_t *firsts)
+{
+	const bool skips = g->table.is_indexed && find_runs(g, keys, rows, n, firsts);
+
+	g->n_repeats = skips ? bf_validity_count(rows, n) - bf_validity_count(firsts, n) : 0;
+	return skips;
+}
+
+/* Gives each row the group of its run's first row, which is in the same word. It has no branch,
+ * since no CPU can guess the lengths of runs. */
+static void
+fill_runs(const uint64_t *rows, const uint64_t *firsts, int32_t n, uint32_t *ids)
+{
+	BF_EACH_ROW(rows, n, ids[i] = ids[i - __builtin_clzll(firsts[i / 64] << (63 - i % 64))]);
 }
 
 BfStatus
@@ -736,13 +626,12 @@ bf_groups_find(BfGroups *g, const BfLane *const *keys, const uint64_t *rows, int
 			   uint32_t *ids, BfError *err)
 {
 	uint64_t firsts[BF_VALIDITY_WORDS];
-	const bool has_runs = find_runs(g, keys, rows, n, firsts);
-	uint32_t id = 0;
+	const bool has_runs = skips_repeats(g, keys, rows, n, firsts);
 
 	BF_TRY(take_keys(g, keys, has_runs ? firsts : rows, n, err));
 	BF_TRY(find_rows(g, has_runs ? firsts : rows, n, ids, err));
 	if (has_runs)
-		BF_EACH_ROW(rows, n, ids[i] = id = bf_valid(firsts, (int32_t) i) ? ids[i] : id);
+		fill_runs(rows, firsts, n, ids);
 	return BF_OK;
 }
 
@@ -750,11 +639,49 @@ BfStatus
 bf_groups_add(BfGroups *g, const BfLane *const *keys, const uint64_t *rows, int32_t n,
 			  uint32_t *scratch, BfError *err)
 {
+	uint64_t firsts[BF_VALIDITY_WORDS];
+
+	if (skips_repeats(g, keys, rows, n, firsts))
+		rows = firsts;
 	BF_TRY(take_keys(g, keys, rows, n, err));
 	if (g->n_keys == 1 && g->shortcut->len > 0 && g->keys->codes == NULL &&
 		g->keys->words.valid == NULL)
 		return mark_seen(g, rows, n, err);
 	return find_rows(g, rows, n, scratch, err);
+}
+
+BfStatus
+bf_groups_of_runs(BfGroups *g, const BfLane *const *keys, const uint64_t *rows, int32_t n,
+				  uint32_t *ids, BfError *err)
+{
+	const size_t n_words = (size_t) g->table.n_words;
+	const int64_t *words[BF_GROUPS_KEYS_MAX + 1];
+	uint64_t firsts[BF_VALIDITY_WORDS];
+	uint16_t list[BF_BATCH_ROWS];
+	size_t n_runs;
+
+	BF_ASSERT(g->table.n == 0 && g->n_seen == 0 && !g->table.is_indexed);
+	if (!find_runs(g, keys, rows, n, firsts))
+		return BF_OK;
+	for (int32_t k = 0; k < g->n_keys; k++)
+		BF_TRY(make_words(g, &g->keys[k], keys[k], firsts, n, err));
+	BF_TRY(words_of_rows(g, firsts, n, words, err));
+	n_runs = (size_t) bf_bits_list(firsts, n, list);
+	BF_TRY(bf_buffer_grow(g->table.words, n_runs * n_words * sizeof **words, err));
+	g->table.n = (uint32_t) n_runs;
+	for (size_t k = 0; k < n_words; k++)
+	{
+		int64_t *restrict to = bfi_word_table_tuple(&g->table, 0) + k;
+
+		for (size_t run = 0; run < n_runs; run++)
+			to[run * n_words] = words[k][list[run]];
+	}
+	if (ids == NULL)
+		return BF_OK;
+	for (size_t run = 0; run < n_runs; run++)
+		ids[list[run]] = (uint32_t) run;
+	fill_runs(rows, firsts, n, ids);
+	return BF_OK;
 }
 
 static int64_t
@@ -798,27 +725,34 @@ bf_groups_take_unsettled(BfGroups *g, BfGroups *from, uint32_t *scratch, BfError
 uint32_t
 bf_groups_count(const BfGroups *g)
 {
-	return g->n;
+	return g->table.n;
 }
 
 bool
 bf_groups_hashes(const BfGroups *g)
 {
-	bool hashes = g->in_table;
+	bool hashes = g->table.is_indexed;
 
 	for (int32_t k = 0; k < g->n_keys; k++)
 		hashes |= g->keys[k].kind == BF_LANE_BYTES;
 	return hashes;
 }
 
+int32_t
+bf_groups_repeats(const BfGroups *g)
+{
+	return g->n_repeats;
+}
+
 size_t
 bf_groups_bytes(const BfGroups *g)
 {
-	size_t bytes = g->words->len + g->slots->len + g->shortcut->len + g->seen->len;
+	size_t bytes = bfi_word_table_bytes(&g->table) + g->shortcut->len + g->seen->len;
 
 	bytes += bf_arena_bytes(g->texts) + (size_t) g->n_seen * 2 * sizeof(int64_t);
 	for (int32_t k = 0; k < g->n_keys; k++)
-		bytes += g->keys[k].texts->len + g->keys[k].entries->len;
+		bytes += bfi_word_table_bytes(&g->keys[k].texts.hashes) + g->keys[k].texts.texts->len +
+				 g->keys[k].entries->len;
 	return bytes;
 }
 
@@ -831,19 +765,18 @@ bf_groups_key(const BfGroups *g, uint32_t group, int32_t key)
 	BF_ASSERT(key >= 0 && key < g->n_keys && g->n_seen == 0);
 	if (is_null || g->keys[key].kind != BF_LANE_BYTES)
 		return (BfCell){.is_null = is_null, .v.i = words[key]};
-	return (BfCell){.v.view =
-						((const BfView *) (const void *) g->keys[key].texts->data)[words[key]]};
+	return (BfCell){.v.view = bfi_text_table_texts(&g->keys[key].texts)[words[key]]};
 }
 
 BfLane
 bf_groups_lane(const BfGroups *g, int32_t key, uint32_t first, int32_t n, BfLaneRoom *room)
 {
 	const Key *k = &g->keys[key];
-	const BfView *texts = (const BfView *) (const void *) k->texts->data;
+	const BfView *texts = bfi_text_table_texts(&k->texts);
 	const size_t n_keys = (size_t) g->n_keys;
 	const int64_t *words = words_of(g, first);
 
-	BF_ASSERT(first + (uint32_t) n <= g->n && g->n_seen == 0);
+	BF_ASSERT(first + (uint32_t) n <= g->table.n && g->n_seen == 0);
 	memset(room->valid, 0xff, sizeof room->valid);
 	for (int32_t i = 0; i < n; i++, words += n_keys + 1)
 		if (BF_UNLIKELY((words[n_keys] >> key & 1) != 0))

@@ -26,6 +26,13 @@ extern BfStatus bf_groups_find(BfGroups *g, const BfLane *const *keys, const uin
 extern BfStatus bf_groups_add(BfGroups *g, const BfLane *const *keys, const uint64_t *rows,
 							  int32_t n, uint32_t *scratch, BfError *err) BF_MUST_CHECK;
 extern BfStatus bf_groups_settle(BfGroups *g, BfError *err) BF_MUST_CHECK;
+/*
+ * Makes a group of each run of equal keys, without looking any up, so one key may get several. It
+ * makes none if the runs are short. There must be no groups before, and the next batch needs
+ * bf_groups_empty(). `ids` is as for bf_groups_find(), or NULL.
+ */
+extern BfStatus bf_groups_of_runs(BfGroups *g, const BfLane *const *keys, const uint64_t *rows,
+								  int32_t n, uint32_t *ids, BfError *err) BF_MUST_CHECK;
 /* Adds those of `from` that can be had without settling it, and takes them out there. */
 extern BfStatus bf_groups_take_unsettled(BfGroups *g, BfGroups *from, uint32_t *scratch,
 										 BfError *err) BF_MUST_CHECK;
@@ -34,6 +41,8 @@ extern uint32_t bf_groups_count(const BfGroups *g);
 extern void bf_groups_empty(BfGroups *g);
 /* Has the last batch needed a hash table? */
 extern bool bf_groups_hashes(const BfGroups *g);
+/* The rows of the last batch that were not looked up, because they continued a run of one key. */
+extern int32_t bf_groups_repeats(const BfGroups *g);
 /* Memory that goes with the arena, but that it does not count, or that settling will take. */
 extern size_t bf_groups_bytes(const BfGroups *g);
 extern BfCell bf_groups_key(const BfGroups *g, uint32_t group, int32_t key);

@@ -18,6 +18,13 @@ typedef struct BfHashFilter
 	uint64_t mask;
 } BfHashFilter;
 
+/*
+ * Makes a word of the text in each selected row, which must not be NULL. The words must be mixed
+ * again before their bits are used. An empty text, and each other of the n rows, gets 0. Lists the
+ * rows whose texts are not empty, and returns their number.
+ */
+extern int32_t bf_hash_texts(const BfLane *l, uint64_t seed, const uint64_t *rows, int32_t n,
+							 uint16_t *list, int64_t *words);
 /* Hashes the keys of each selected row i into hashes[i]. The rest of the n hashes are undefined. */
 extern void bf_hash_rows(const BfLane *const *keys, int32_t n_keys, uint64_t seed,
 						 const uint64_t *rows, int32_t n, int64_t *hashes);

@@ -8,8 +8,9 @@
 #define NEAR_BYTES ((size_t) 1 << 20)
 #define NEAR_GROUPS 16384
 #define FAR_BYTES ((size_t) 12 << 20)
-/* A table pays if a group has so many rows. If not, this many times its rows bypass the next. */
-#define ROWS_PER_GROUP_MIN 3
+/* A table pays with so many look-ups for each group. If it has fewer, this many rows for each
+ * look-up bypass the next. */
+#define LOOKUPS_PER_GROUP_MIN 3
 #define BYPASS_FACTOR 64
 /* If fewer groups fill a table, dividing them hardly helps. */
 #define DIVIDED_GROUPS_MIN 16
@@ -46,7 +47,7 @@ make_parts(BfCollector *c, BfError *err)
 }
 
 static BfStatus
-move_table(BfCollector *c, BfError *err)
+write_table(BfCollector *c, BfError *err)
 {
 	BfStates s;
 
@@ -55,29 +56,36 @@ move_table(BfCollector *c, BfError *err)
 	{
 		BF_TRY(bf_aggregate_states(c->table, first, &s, err));
 		if (s.n == 0)
-			break;
+			return BF_OK;
 		BF_TRY(bf_parts_write(c->parts, s.lanes, s.rows, s.n, err));
 	}
+}
+
+BfStatus
+bf_collector_flush(BfCollector *c, BfError *err)
+{
+	BF_TRY(write_table(c, err));
 	if (c->how.in_order)
 		c->rows_to_pass = INT64_MAX;
-	else if (c->rows_in_table < (int64_t) bf_aggregate_groups(c->table) * ROWS_PER_GROUP_MIN)
-		c->rows_to_pass = c->rows_in_table * BYPASS_FACTOR;
-	c->rows_in_table = 0;
+	else if (c->n_lookups < (int64_t) bf_aggregate_groups(c->table) * LOOKUPS_PER_GROUP_MIN)
+		c->rows_to_pass = c->n_lookups * BYPASS_FACTOR;
+	c->n_lookups = c->search.n_ranked = 0;
 	bf_aggregate_clear(c->table);
 	/* Rows have narrower fields than groups, and the next table needs the buffers' memory. */
 	return bf_parts_flush(c->parts, err);
 }
 
-/* The share of a batch's rows that found their group estimates the share of the groups that the
+/* The share of a batch's look-ups that found their group estimates the share of the groups that the
  * table has so far. */
 static bool
-will_outgrow_cache(const BfCollector *c, int64_t rows, int64_t new_groups)
+will_outgrow_cache(const BfCollector *c, int64_t lookups, int64_t new_groups)
 {
 	const size_t bytes = bf_aggregate_hashed_bytes(c->table);
 
 	return c->how.shape.spool != NULL && !c->how.what.of_partition && bytes > NEAR_BYTES &&
-		   bf_aggregate_groups(c->table) > NEAR_GROUPS && new_groups * ROWS_PER_GROUP_MIN > rows &&
-		   (double) bytes * (double) rows > (double) FAR_BYTES * (double) (rows - new_groups);
+		   bf_aggregate_groups(c->table) > NEAR_GROUPS &&
+		   new_groups * LOOKUPS_PER_GROUP_MIN > lookups &&
+		   (double) bytes * (double) lookups > (double) FAR_BYTES * (double) (lookups - new_groups);
 }
 
 bool
@@ -87,15 +95,19 @@ bf_collector_overflows(const BfCollector *c)
 		   bf_aggregate_full(c->table);
 }
 
+/* Runs of equal keys are merged without a table too, unless rows must be added in order. */
 static BfStatus
 after_batch(BfCollector *c, int64_t rows, uint32_t groups_before, BfError *err)
 {
 	const int64_t new_groups = (int64_t) bf_aggregate_groups(c->table) - groups_before;
+	const int64_t lookups = c->how.in_order ? rows : rows - bf_aggregate_repeats(c->table);
 
-	c->rows_in_table += rows;
-	if (!bf_collector_overflows(c) && !will_outgrow_cache(c, rows, new_groups))
+	c->n_lookups += lookups;
+	if (c->how.cutoff != NULL)
+		BF_TRY(bfi_cutoff_lower(c->how.cutoff, c->arena, &c->search, c->table, err));
+	if (!bf_collector_overflows(c) && !will_outgrow_cache(c, lookups, new_groups))
 		return BF_OK;
-	return move_table(c, err);
+	return bf_collector_flush(c, err);
 }
 
 BfStatus
@@ -126,6 +138,15 @@ take_rows(BfCollector *c, const uint64_t *rows, int32_t n, BfError *err)
 	{
 		BF_TRY(bf_aggregate_add(c->table, rows, n, err));
 		return after_batch(c, bf_validity_count(rows, n), before, err);
+	}
+	if (!c->how.in_order && !c->how.keeps_rows)
+		BF_TRY(bf_aggregate_add_runs(c->table, rows, n, err));
+	if (bf_aggregate_groups(c->table) > 0)
+	{
+		c->rows_to_pass -= bf_aggregate_groups(c->table);
+		BF_TRY(write_table(c, err));
+		bf_aggregate_empty(c->table);
+		return BF_OK;
 	}
 	BF_TRY(bf_aggregate_row_states(c->table, rows, n, &s, err));
 	return bf_collector_add(c, &s, err);
@@ -159,13 +180,8 @@ bf_collector_merge(BfCollector *c, BfCollector *from, BfError *err)
 {
 	BF_ASSERT(from->parts == NULL);
 	BF_TRY(bf_aggregate_merge(c->table, from->table, err));
-	return after_batch(c, from->rows_in_table, bf_aggregate_groups(c->table), err);
-}
-
-BfStatus
-bf_collector_flush(BfCollector *c, BfError *err)
-{
-	return move_table(c, err);
+	c->n_lookups += from->n_lookups;
+	return bf_collector_overflows(c) ? bf_collector_flush(c, err) : BF_OK;
 }
 
 void
@@ -174,6 +190,6 @@ bf_collector_reset(BfCollector *c)
 	bf_aggregate_empty(c->table);
 	bf_arena_rewind(c->parts_arena, (BfArenaMark){0});
 	c->parts = NULL;
-	c->rows_in_table = 0;
+	c->n_lookups = 0;
 	c->rows_to_pass = c->how.keeps_rows ? INT64_MAX : 0;
 }

@@ -2,8 +2,8 @@
  * engine/group/collector.h: one thread's groups, in a hash table as long as that pays.
  *
  * A table that is full, or that rarely finds a row's group, is moved to partitions (parts.h). Where
- * it has hardly reduced the rows, the next ones go to the partitions directly. Each partition is
- * later aggregated by itself, in the CPU's cache.
+ * it has hardly reduced the rows, the next ones go to the partitions directly, with one state for
+ * each run of equal keys. Each partition is later aggregated by itself, in the CPU's cache.
  *
  * With `in_order`, a table is moved only once and all further rows go directly. Each group then
  * folds its rows one by one and in their order, as sums of floats require.
@@ -14,6 +14,7 @@
 #define BF_ENGINE_GROUP_COLLECTOR_H
 
 #include "engine/compute/aggregate.h"
+#include "engine/group/cutoff.h"
 #include "engine/spill/parts.h"
 
 /* The settings of one thread's hash aggregation, which can spill to partitions. */
@@ -32,6 +33,7 @@ typedef struct BfCollecting
 	 */
 	const struct BfCollecting *sets;
 	int32_t n_sets;
+	BfiCutoff *cutoff; /* which the table's groups lower; borrowed; may be NULL */
 } BfCollecting;
 
 typedef struct BfCollector
@@ -40,11 +42,12 @@ typedef struct BfCollector
 	BfArena *arena; /* holds the hash table; like parts_arena, a child of the creator's arena */
 	BfArena *parts_arena;
 	BfAggregate *table;
-	BfParts *parts; /* the partitions; NULL until groups or rows are moved there */
-	int64_t rows_in_table;
+	BfParts *parts;	   /* the partitions; NULL until groups or rows are moved there */
+	int64_t n_lookups; /* in the table, since it was last moved */
 	/* Number of further rows that bypass the table and go to the partitions. */
 	int64_t rows_to_pass;
 	struct BfCollector **sets;
+	BfiCutoffSearch search;
 } BfCollector;
 
 extern BfStatus bf_collector_new(BfArena *a, const BfCollecting *how, BfCollector **out,

@@ -1,18 +1,10 @@
 /*
- * engine/group/cutoff.c: leaves out the groups beyond a LIMIT; see internal.h.
- *
- * Each group has a rank, which follows from its keys. With an order, it is that of the order's
- * first key (compute/top.h). Without one, it is a hash of all keys.
- *
- * The groups of one table all differ. So if N of them have a rank of at most r, no group with a
- * greater rank is among the first N, and all workers can drop its rows. The cutoff r only falls.
- * A group within the last cutoff has therefore lost no row, and only such groups are given.
- *
- * A table is ranked each time that it has doubled, so a grouping with few groups pays nothing.
+ * engine/group/cutoff.c: see cutoff.h.
  */
+#include "engine/group/cutoff.h"
+
 #include "engine/compute/hash.h"
 #include "engine/compute/top.h"
-#include "engine/group/internal.h"
 #include "kernels/kernels.h"
 
 /* So few groups cost no more than the test of their rows. */
@@ -122,8 +114,6 @@ bfi_cutoff_lower(BfiCutoff *c, BfArena *a, BfiCutoffSearch *search, BfAggregate 
 	const uint32_t n = bf_aggregate_groups(table);
 	BfTop best = {.limit = c->n_groups, .n = c->n_groups};
 
-	/* A table that has shrunk was moved to partitions. */
-	search->n_ranked = n < search->n_ranked ? 0 : search->n_ranked;
 	if (c->n_groups == 0 || n < RANKED_GROUPS_MIN || n <= (uint32_t) c->n_groups ||
 		n / 2 < search->n_ranked)
 		return BF_OK;

@@ -1,8 +1,9 @@
 /*
  * engine/group/internal.h: private declarations of the grouping operator (group.h).
  *
- *   group.c (the stages) --> stage.c (one sink) --> collector.c, merger.c --> percentile.c
- *           --> calls.c (calls as folds)        --> results.c, sets.c, cutoff.c
+ *   group.c (the stages) --> stage.c (one sink) --> collector.c, merger.c --> percentile.c,
+ * cutoff.c
+ *           --> calls.c (calls as folds)        --> results.c, sets.c
  */
 #ifndef BF_ENGINE_GROUP_INTERNAL_H
 #define BF_ENGINE_GROUP_INTERNAL_H
@@ -62,40 +63,6 @@ extern BfStatus bfi_merger_new(BfArena *a, const BfCollecting *how, BfParts *con
 extern void bfi_merger_begin(BfiMerger *m, int32_t part);
 /* Returns the partition's next batch of merged groups. out->n is 0 at the end. */
 extern BfStatus bfi_merger_next(BfiMerger *m, BfStates *out, BfError *err) BF_MUST_CHECK;
-
-/* ---- leaving out the groups beyond a LIMIT (cutoff.c) ---- */
-
-/* The worst rank that one of the first groups can have. All workers of a grouping share it. */
-typedef struct BfiCutoff
-{
-	const BfGroupLimit *limit;
-	int32_t n_groups; /* OFFSET plus LIMIT; 0: no group is left out */
-	_Atomic int64_t rank;
-} BfiCutoff;
-
-/* One worker's search for a better cutoff. It starts zeroed. */
-typedef struct BfiCutoffSearch
-{
-	int64_t *heap;
-	uint32_t n_ranked; /* groups of the table when they were last ranked */
-} BfiCutoffSearch;
-
-/* Evaluates the limit, at the start of a run. */
-extern BfStatus
-bfi_cutoff_start(BfiCutoff *c, const BfGroupLimit *limit, BfError *err) BF_MUST_CHECK;
-
-static inline bool
-bfi_cutoff_is_set(const BfiCutoff *c)
-{
-	return c->n_groups > 0 && c->rank < INT64_MAX;
-}
-
-/* Deselects the rows or groups whose keys are beyond the cutoff. */
-extern void bfi_cutoff_narrow(const BfiCutoff *c, const BfLane *keys, int32_t n_keys, int32_t n,
-							  uint64_t *rows);
-/* Lowers the cutoff by the groups of a worker's table, if that has grown enough. */
-extern BfStatus bfi_cutoff_lower(BfiCutoff *c, BfArena *a, BfiCutoffSearch *search,
-								 BfAggregate *table, BfError *err) BF_MUST_CHECK;
 
 /* ---- grouping with the aggregate cache (aggregate_cache.c) ---- */
 

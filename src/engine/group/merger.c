@@ -57,6 +57,7 @@ make_collector(BfiMerger *m, BfError *err)
 	BfCollecting how = *m->how;
 
 	how.n_sets = 0;
+	how.cutoff = NULL;
 	how.what.of_partition = true;
 	how.shape.n_parts = SUBPARTS;
 	how.shape.seed += ((uint64_t) m->depth + 1) * UINT64_C(0xd6e8feb86659fd93);

@@ -37,7 +37,6 @@ typedef struct State
 	BfProgram *program; /* NULL until a chunk has come, as is the next */
 	BfCollector *collector;
 	BfRollUp **roll_ups;
-	BfiCutoffSearch search;
 	BfiMerger *merger; /* NULL until needed, as is the next */
 	BfiResults *results;
 	BfStates states;
@@ -64,7 +63,7 @@ collecting_state(Stage *g, int32_t slot, State **out, BfError *err)
 
 typedef struct Delivery
 {
-	Stage *stage;
+	const Stage *stage;
 	State *state;
 	const BfChunk *chunk;
 } Delivery;
@@ -87,7 +86,7 @@ lane_of_key(const Stage *g, int32_t key)
 }
 
 static BfStatus
-collect_rows(Stage *g, State *s, BfChunk chunk, BfError *err)
+collect_rows(const Stage *g, State *s, BfChunk chunk, BfError *err)
 {
 	if (bfi_cutoff_is_set(&g->cutoff))
 	{
@@ -100,15 +99,14 @@ collect_rows(Stage *g, State *s, BfChunk chunk, BfError *err)
 			return BF_OK;
 	}
 	bf_program_begin(s->program, chunk.lanes, chunk.n);
-	BF_TRY(bf_collector_take(s->collector, chunk.rows, chunk.n, err));
-	return bfi_cutoff_lower(&g->cutoff, s->state.arena, &s->search, s->collector->table, err);
+	return bf_collector_take(s->collector, chunk.rows, chunk.n, err);
 }
 
 static BfStatus
 collect(void *delivery, BfError *err)
 {
 	const Delivery *d = delivery;
-	Stage *g = d->stage;
+	const Stage *g = d->stage;
 	State *s = d->state;
 
 	if (g->rolling < 0 && !g->how.takes_states)
@@ -397,6 +395,7 @@ make_stage(BfEngine *e, BfOperator *input, const BfiStaging *how, Stage **out, B
 	g->how = *how;
 	g->collecting = (BfCollecting){
 		.what = *what, .in_order = how->in_order, .keeps_rows = how->accumulators.has_percentiles};
+	g->collecting.cutoff = how->limit.range != NULL ? &g->cutoff : NULL;
 	g->collecting.shape =
 		(BfPartsShape){what->n_keys > 0 || g->collecting.keeps_rows ? e->spool : NULL,
 					   &g->op.count.spilled_bytes,

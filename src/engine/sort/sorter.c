@@ -7,6 +7,7 @@
 #include "base/owner.h"
 #include "engine/compute/top.h"
 #include "engine/sort/abbreviate.h"
+#include "kernels/kernels.h"
 
 /* A merge holds one block of each run, so short blocks let it take more runs at once. */
 #define RUN_BLOCK_ROWS 1024
@@ -18,6 +19,8 @@
 #define BLOCK_BYTES_PER_VALUE 12
 /* Up to this limit, a heap of the first key's ranks drops most rows. */
 #define HEAP_ROWS_MAX 16384
+/* Less than this part of a chunk is compared with the last row one by one. */
+#define TIES_PART 64
 #define SLACK_ROWS_MIN 32
 
 struct BfSorter
@@ -313,6 +316,40 @@ cut_to_limit(BfSorter *s, BfError *err)
 	return bf_columns_fetch(s->last, NULL, 1, 1, &s->last_row, err);
 }
 
+/* Compares the rows with the last one by the leading keys that are integers without NULLs. Drops
+ * the worse rows, and sets `ties` to those that further keys must decide. */
+static void
+drop_worse_ints(BfSorter *s, uint64_t *ties)
+{
+	const BfOrder order = s->how.order;
+	BfChunk *c = &s->chunk;
+
+	memcpy(ties, c->rows, sizeof c->rows);
+	for (const BfSortKey *key = order.keys; key < order.keys + order.n_keys; key++)
+	{
+		const BfLane *l = &c->lanes[key->lane];
+		const BfCell last = bf_lane_cell(&s->last_row.lanes[key->lane], 0);
+		uint64_t up_to[BF_VALIDITY_WORDS];
+		uint64_t from[BF_VALIDITY_WORDS];
+
+		if (l->kind != BF_LANE_INT || l->valid != NULL || last.is_null ||
+			bf_validity_count(ties, c->n) < c->n / TIES_PART)
+			return;
+		bf_kernels()->between64(l->data.ints, c->n, INT64_MIN, last.v.i, up_to);
+		bf_kernels()->between64(l->data.ints, c->n, last.v.i, INT64_MAX, from);
+		for (int32_t w = 0; w < bf_lane_words(c->n); w++)
+		{
+			c->rows[w] &= ~ties[w] | (key->descending ? from : up_to)[w];
+			ties[w] &= from[w] & up_to[w];
+		}
+	}
+	for (int32_t w = 0; w < bf_lane_words(c->n); w++)
+	{
+		c->rows[w] &= ~ties[w];
+		ties[w] = 0;
+	}
+}
+
 /* The last row only gets better, so an entry that has followed it once always does. */
 static BfStatus
 drop_worse(void *sorter, BfError *err)
@@ -323,12 +360,14 @@ drop_worse(void *sorter, BfError *err)
 	const BfOrder other_keys = {s->how.order.n_keys - 1, s->how.order.keys + 1};
 	const BfLane *key = &c->lanes[first_key.keys->lane];
 	const bool by_entries = key->codes != NULL && first_key.keys->collation != NULL;
+	uint64_t ties[BF_VALIDITY_WORDS];
 
+	drop_worse_ints(s, ties);
 	if (by_entries && key->epoch != s->worse_epoch)
 		s->worse->len = 0;
 	s->worse_epoch = by_entries ? key->epoch : s->worse_epoch;
 	BF_TRY(bf_buffer_grow(s->worse, by_entries ? (size_t) key->n_entries : 0, err));
-	for (int32_t row = -1; (row = bf_bits_next(c->rows, c->n, row + 1)) >= 0;)
+	for (int32_t row = -1; (row = bf_bits_next(ties, c->n, row + 1)) >= 0;)
 	{
 		uint8_t *known =
 			by_entries && bf_valid(key->valid, row) ? &s->worse->data[key->codes[row]] : NULL;

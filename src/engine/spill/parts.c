@@ -407,9 +407,50 @@ write_any(BfParts *p, const BfLane *lanes, const int64_t *hashes, const uint16_t
 			continue;
 		}
 		to = open_chunk(&w, number) + part->open_bytes;
+		__builtin_prefetch(to + bytes + WRITE_AHEAD_BYTES, 1);
 		part->open_bytes += (uint32_t) bytes;
 		part->open_rows++;
 		put_row(&w, lanes, list[i], row_bytes, to);
+	}
+	return BF_OK;
+}
+
+/* Writes rows with one BYTES lane, and few fields. It is inlined once for each number of them. */
+static inline __attribute__((always_inline)) BfStatus
+write_with_text(BfParts *p, const BfLane *lanes, const int64_t *hashes, const uint16_t *list,
+				int32_t n, const int n_fields, BfError *err)
+{
+	const Writing w = *p->writing; /* which no store can change */
+	const BfLane text = lanes[*w.texts];
+	const int64_t *lengths = w.rooms[2 * *w.texts];
+	const size_t row_bytes = p->layout->row_bytes;
+	Field fields[SHORT_FIELDS_MAX];
+
+	memcpy(fields, w.fields, (size_t) n_fields * sizeof *fields);
+	for (int32_t i = 0; i < n; i++)
+	{
+		const size_t row = list[i];
+		const size_t number = part_of(p, hashes, row);
+		const size_t len = (size_t) lengths[row];
+		Part *part = &p->parts[number];
+		uint8_t *at;
+		uint8_t *to;
+
+		if (BF_UNLIKELY(part->open_bytes + row_bytes + len > BF_PARTS_CHUNK_BYTES))
+		{
+			BF_TRY(write_any(p, lanes, hashes, list + i, 1, err));
+			continue;
+		}
+		at = open_chunk(&w, number) + part->open_bytes;
+		to = at + row_bytes;
+		__builtin_prefetch(to + len + WRITE_AHEAD_BYTES, 1);
+		part->open_bytes += (uint32_t) (row_bytes + len);
+		part->open_rows++;
+#pragma GCC unroll 4
+		for (int k = 0; k < n_fields; at += fields[k++].width)
+			put_field(&fields[k], row, at);
+		if (len > 0)
+			memcpy(to, bf_lane_view(&text, (int64_t) row).ptr, len);
 	}
 	return BF_OK;
 }
@@ -428,6 +469,13 @@ bf_parts_write_hashed(BfParts *p, const BfLane *lanes, const int64_t *hashes, co
 	BF_TRY(fit_layout(p, lanes, err));
 	BF_TRY(find_fields(p, lanes, rows, n, err));
 	p->n_rows += n_listed;
+	switch (p->writing->n_texts != 1 ? 0 : p->writing->n_fields)
+	{
+		case 1: return write_with_text(p, lanes, hashes, list, n_listed, 1, err);
+		case 2: return write_with_text(p, lanes, hashes, list, n_listed, 2, err);
+		case 3: return write_with_text(p, lanes, hashes, list, n_listed, 3, err);
+		default: break;
+	}
 	switch (p->writing->n_texts > 0 ? 0 : p->writing->n_fields)
 	{
 		case 1: return write_short(p, hashes, list, n_listed, 1, err);

@@ -108,6 +108,57 @@ agree('the best groups by quotients and by texts', $much, $whole,
 	q{SELECT 'a prefix' || name COLLATE "C" n FROM t GROUP BY 1 HAVING count(*) > 0 ORDER BY count(*), n DESC LIMIT 3},
 	'SELECT name COLLATE "C" n, count(*) FROM t GROUP BY 1 ORDER BY n DESC LIMIT 3');
 agree('a limit hides no error', $much, 'division by zero', 'SELECT wide FROM t GROUP BY 1 ORDER BY sum(price) / count(k) LIMIT 3');
+
+# Does the setting make the query spill at most this share of the bytes?
+sub spills_less
+{
+	my ($setting, $share, $query) = @_;
+	my ($on, $off) = map { sql("$little SET bifang.threads = off; SET bifang.$setting = $_; SELECT plan(\$q\$$query\$q\$)") =~ /Spilled:\ (\d+)/x ? $1 : 0 } qw(on off);
+
+	return cmp_ok($on, '<', $off * $share, "$setting: $query");
+}
+
+my @limited = (
+	'SELECT id, count(*), sum(k) FROM large GROUP BY 1 ORDER BY 1 NULLS FIRST LIMIT 5 OFFSET 2000',
+	'SELECT wide, k, sum(f), count(DISTINCT few) FROM t GROUP BY 1, 2 ORDER BY 1 DESC, 2 LIMIT 40',
+	'SELECT wide, count(DISTINCT k) FROM t GROUP BY 1 ORDER BY 1 LIMIT (SELECT max(k) FROM small)',
+	'SELECT k, id, count(*) FROM large GROUP BY 1, 2 ORDER BY 1 DESC FETCH FIRST 3 ROWS WITH TIES',
+	'SELECT name COLLATE "C", max(id) FROM t GROUP BY 1 ORDER BY 1 DESC NULLS LAST LIMIT 7',
+	'SELECT name, max(id) FROM t GROUP BY 1 ORDER BY 1 LIMIT 7',
+	'SELECT price, count(*) FROM t GROUP BY 1 ORDER BY 1 DESC LIMIT 7',
+	'SELECT f, count(*) FROM t GROUP BY 1 ORDER BY 1 LIMIT 7',
+	'SELECT DISTINCT wide, few FROM t ORDER BY 1, 2 LIMIT 7',
+	'SELECT id, count(*) FROM large GROUP BY 1 HAVING count(*) = 2 ORDER BY 1 LIMIT 7',
+	'SELECT id, k, count(*) FROM large GROUP BY ROLLUP (1, 2) ORDER BY 1, 2 LIMIT 7',
+	'SELECT id, count(*) c FROM large GROUP BY 1 ORDER BY c, 1 LIMIT 7',
+	'SELECT id, count(*) c FROM large GROUP BY 1 ORDER BY -id LIMIT 7',
+	# A group that has lost rows would divide by zero.
+	'SELECT id, 10 / (count(*) - 1) q FROM large GROUP BY 1 ORDER BY 1, q LIMIT 3',
+	'SELECT g.* FROM (VALUES (2), (3000), (5)) v(n), LATERAL (SELECT id, count(*) FROM large GROUP BY 1 ORDER BY 1 LIMIT v.n) g',
+	# Any groups will do, but each must be whole.
+	'SELECT count(*), min(c), max(c) FROM (SELECT id, count(*) c FROM large WHERE id >= 10001 GROUP BY 1 LIMIT 50 OFFSET 1500) g',
+	'SELECT count(*), min(c), max(c) FROM (SELECT count(*) c FROM large WHERE id >= 10001 GROUP BY id / 2, (id % 2)::text LIMIT 3) g WHERE c = 2');
+agree('a limit reaches the groups', "$_ SET bifang.cores = 3;", 'Vector', @limited) for $little, "$much SET enable_sort = off;", "$much SET enable_hashagg = off;";
+spills_less('top_n', 0.1, $_) for $limited[1], 'SELECT wide, name, count(*) FROM t GROUP BY 1, 2 LIMIT 10';
+
+my @rewritten = (
+	q{SELECT id - 1, id, 'a'::text, id::text || k, k, coalesce(id, 7), count(*) FROM large GROUP BY 1, 2, 3, 4, 5, 6},
+	'SELECT k / 2, k / 2 + 1, (k / 2 + 1) * 2, k % 2, upper(few), few, count(DISTINCT id), string_agg(DISTINCT few, few) FROM t GROUP BY 1, 2, 3, 4, 5, 6',
+	'SELECT 1 + 0, 2 + 0, count(*) FROM t WHERE k * 2 = 1 GROUP BY 1, 2',
+	'SELECT k, k + 1, count(*) FROM t GROUP BY CUBE (1, 2)',
+	'SELECT count(*) FROM (SELECT FROM (SELECT (1 - id % 2 * 2) * 0::float8 z, round(1.0, id % 3) n FROM t) u GROUP BY z, z::text, n, n::text) g',
+	'SELECT id, id + 2147450000, count(*) c FROM t GROUP BY 1, 2 ORDER BY c, id LIMIT 1',
+	'SELECT count(*) FROM (SELECT FROM t GROUP BY k, 10 / (k - 5)) g',
+	'SELECT few, sum(k + 1), sum(2 + k), sum(k - 3), sum(k + 4), sum(k + 4) + 1, sum(5 - k), sum(k + 2::bigint), avg(k + 2), sum(DISTINCT k + 2) FROM t GROUP BY 1',
+	'SELECT k, grouping(k), sum(wide + 1), sum(wide + 2), sum(wide + 3), sum(k + 1), sum(k + 2), sum(k + 3) FROM t GROUP BY ROLLUP (1) HAVING sum(id + 2) > 0',
+	'SELECT sum(k + 1) FILTER (WHERE id > 9), sum(k + 2) FILTER (WHERE id > 9), sum(k + 3) FILTER (WHERE id > 9), sum(k + 2) FILTER (WHERE id < 0), sum(k + 2) FROM t',
+	'SELECT sum(k + 1), sum(k + 2), sum(k + 3) FROM t WHERE k * 2 = 1',
+	'SELECT sum(f + 1), sum(f + 2), sum(f + 3), sum(price + 1), sum(price + 2), sum(price + 3) FROM t',
+	'SELECT sum(x + 1::int2), sum(x + 2::int2), sum(x + 3::int2), sum(x + 4), sum(x + 5) FROM (SELECT (k + 32743)::int2 x FROM t) u',
+	'SELECT sum(x - 1), sum(x - 2), sum(x - 3) FROM (SELECT k - 2147483647 x FROM t) u');
+agree("keys that others determine, and sums that differ by a constant: $_", "$much SET bifang.enable_group_rewrites = $_;", 'Vector|out of range|by zero', @rewritten) for qw(on off);
+spills_less('enable_group_rewrites', 0.7, $_) for 'SELECT wide, wide - 1, wide - 2 FROM t GROUP BY 1, 2, 3',
+	'SELECT id, ' . join(', ', map { "sum(wide + $_)" } 1 .. 6) . ' FROM t GROUP BY 1';
 agree('averages that only look different as floats', $much, $whole,
 	'SELECT k FROM close GROUP BY 1 ORDER BY sum(x) / count(*) * 3 / 7 DESC FETCH FIRST 2 ROWS WITH TIES');
 agree('floats are added in one order when they spill', $little, $spilled, 'SELECT n, sum(f), avg(f) FROM bursts GROUP BY 1');
