@@ -27,7 +27,8 @@ static_assert(BF_GROUPS_KEYS_MAX < BFI_TUPLE_WORDS_MAX, "a tuple has one more wo
 typedef struct Key
 {
 	BfLaneKind kind;
-	BfLane words; /* of the batch; INT */
+	bool may_be_null; /* in some batch so far */
+	BfLane words;	  /* of the batch; INT */
 	int64_t *room;
 	/* BYTES */
 	BfiTextTable texts;
@@ -176,6 +177,7 @@ make_words(const BfGroups *g, Key *k, const BfLane *l, const uint64_t *rows, int
 {
 	BF_ASSERT(l->kind != BF_LANE_TRUTH);
 	k->kind = l->kind;
+	k->may_be_null |= l->valid != NULL;
 	k->words = *l;
 	k->codes = NULL;
 	if (k->room == NULL && (l->kind != BF_LANE_INT || l->valid != NULL))
@@ -225,6 +227,18 @@ words_of(const BfGroups *g, uint32_t group)
 	return bfi_word_table_tuple(&g->table, group);
 }
 
+/* Makes whole words of rows NULL, since compilers make vectors of a loop with a fixed length. */
+static void
+fill_nulls(int64_t *restrict words, int64_t *restrict nulls, int32_t n, int64_t word, int64_t bit)
+{
+	for (int32_t first = 0; first < n; first += 64)
+		for (int32_t i = 0; i < 64; i++)
+		{
+			words[first + i] = word;
+			nulls[first + i] |= bit;
+		}
+}
+
 /* Sets the words of the rows by key, and behind those their bits for NULLs. */
 static BfStatus
 words_of_rows(BfGroups *g, const uint64_t *rows, int32_t n, const int64_t **words, BfError *err)
@@ -244,13 +258,17 @@ words_of_rows(BfGroups *g, const uint64_t *rows, int32_t n, const int64_t **word
 		if (g->nulls == NULL)
 			BF_NEW_RAW(g->arena, g->nulls, BF_BATCH_ROWS, err);
 		if (words[g->n_keys] != g->nulls)
-			words[g->n_keys] = memset(g->nulls, 0, (size_t) n * sizeof *g->nulls);
-		BF_EACH_ROW(rows, n, {
-			const bool valid = bf_valid(k->words.valid, (int32_t) i);
+			words[g->n_keys] =
+				memset(g->nulls, 0, (size_t) bf_lane_words(n) * 64 * sizeof *g->nulls);
+		if (bf_lane_is_absent(&k->words))
+			fill_nulls(k->room, g->nulls, n, (int64_t) g->table.seed, INT64_C(1) << key);
+		else
+			BF_EACH_ROW(rows, n, {
+				const bool valid = bf_valid(k->words.valid, (int32_t) i);
 
-			k->room[i] = valid ? word_of_row(k, i) : (int64_t) g->table.seed;
-			g->nulls[i] |= (int64_t) !valid << key;
-		});
+				k->room[i] = valid ? word_of_row(k, i) : (int64_t) g->table.seed;
+				g->nulls[i] |= (int64_t) !valid << key;
+			});
 	}
 	return BF_OK;
 }
@@ -768,22 +786,29 @@ bf_groups_key(const BfGroups *g, uint32_t group, int32_t key)
 	return (BfCell){.v.view = bfi_text_table_texts(&g->keys[key].texts)[words[key]]};
 }
 
+/* The overflow lane of a numeric key is nearly always absent, and must stay so in partitions. */
 BfLane
 bf_groups_lane(const BfGroups *g, int32_t key, uint32_t first, int32_t n, BfLaneRoom *room)
 {
 	const Key *k = &g->keys[key];
 	const BfView *texts = bfi_text_table_texts(&k->texts);
-	const size_t n_keys = (size_t) g->n_keys;
-	const int64_t *words = words_of(g, first);
+	const size_t n_words = (size_t) g->table.n_words;
+	const int64_t *words = words_of(g, first) + key;
+	const int64_t *nulls = words_of(g, first) + g->n_keys;
 
 	BF_ASSERT(first + (uint32_t) n <= g->table.n && g->n_seen == 0);
+	if (k->kind == BF_LANE_BYTES && k->texts.hashes.n == 0)
+		return bf_lane_nulls(k->kind);
 	memset(room->valid, 0xff, sizeof room->valid);
-	for (int32_t i = 0; i < n; i++, words += n_keys + 1)
-		if (BF_UNLIKELY((words[n_keys] >> key & 1) != 0))
+	if (k->kind == BF_LANE_BYTES)
+		for (size_t i = 0; i < (size_t) n; i++)
+			((BfView *) room->data)[i] =
+				texts[(nulls[i * n_words] >> key & 1) != 0 ? 0 : words[i * n_words]];
+	else
+		for (size_t i = 0; i < (size_t) n; i++)
+			memcpy((int64_t *) room->data + i, words + i * n_words, sizeof *words);
+	for (int32_t i = 0; k->may_be_null && i < n; i++)
+		if ((nulls[(size_t) i * n_words] >> key & 1) != 0)
 			bf_lane_put(room, k->kind, i, (BfCell){.is_null = true});
-		else if (k->kind == BF_LANE_BYTES)
-			((BfView *) room->data)[i] = texts[words[key]];
-		else
-			memcpy((int64_t *) room->data + i, words + key, sizeof *words);
 	return bf_lane_close(room, k->kind, n);
 }

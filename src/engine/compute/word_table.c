@@ -80,7 +80,7 @@ make_room(BfiWordTable *t, int32_t n_more, BfError *err)
 	const size_t n = t->n + (size_t) n_more;
 	size_t n_slots = t->slots->len > 0 ? count_slots(t) : SLOTS_MIN;
 
-	BF_NEVER(err, t->n > INT32_MAX);
+	BF_NEVER(err, t->n > INT32_MAX - BF_BATCH_ROWS);
 	BF_TRY(
 		bf_buffer_reserve(t->words, (size_t) n_more * (size_t) t->n_words * sizeof(int64_t), err));
 	for (; n_slots < n * (n_slots < SPARSE_SLOTS_MAX ? 4 : 2); n_slots *= 2)
@@ -99,77 +99,83 @@ make_room(BfiWordTable *t, int32_t n_more, BfError *err)
 	return BF_OK;
 }
 
-typedef struct Batch
+static inline __attribute__((always_inline)) bool
+is_tuple_of(const int64_t *tuple, const int64_t *const *words, size_t row, const size_t n_words)
 {
-	const int64_t *const *words;
-	const int64_t *hashes;
-	const uint16_t *list;
-	int32_t n_listed;
-} Batch;
+#pragma GCC unroll 4
+	for (size_t k = 0; k < n_words; k++)
+		if (tuple[k] != words[k][row])
+			return false;
+	return true;
+}
 
-/* It is inlined once for each small number of words. */
+/* It is inlined once for each small number of words. `homes` has the first slot of each listed row,
+ * and of ROWS_AHEAD more. */
 static inline __attribute__((always_inline)) void
-find_tuples(BfiWordTable *t, Batch rows, uint32_t *restrict ids, const size_t n_words)
+find_tuples(BfiWordTable *t, const int64_t *const *words, const uint16_t *list,
+			const uint32_t *homes, int32_t n_listed, uint32_t *restrict ids, const size_t n_words)
 {
 	const size_t mask = count_slots(t) - 1;
 	uint32_t *restrict slots = slots_of(t);
 	int64_t *restrict stored = bfi_word_table_tuple(t, 0);
 	uint32_t n = t->n;
 
-	for (int32_t at = 0; at < rows.n_listed; at++)
+	for (int32_t at = 0; at < n_listed; at++)
 	{
-		const size_t row = rows.list[at];
-		size_t slot = (size_t) rows.hashes[row] & mask;
+		const size_t row = list[at];
+		const uint32_t soon = slots[homes[at + ROWS_AHEAD / 2]];
+		size_t slot = homes[at];
+		uint32_t id;
 
-		if (at + ROWS_AHEAD < rows.n_listed)
-		{
-			const uint32_t soon =
-				slots[(size_t) rows.hashes[rows.list[at + ROWS_AHEAD / 2]] & mask];
-
-			__builtin_prefetch(&slots[(size_t) rows.hashes[rows.list[at + ROWS_AHEAD]] & mask]);
-			__builtin_prefetch(stored + (soon - (soon > 0)) * n_words);
-		}
-		for (; slots[slot] != 0; slot = (slot + 1) & mask)
-		{
-			int64_t differ = 0;
-
-#pragma GCC unroll 4
-			for (size_t k = 0; k < n_words; k++)
-				differ |= stored[(slots[slot] - 1) * n_words + k] ^ rows.words[k][row];
-			if (differ == 0)
-				break;
-		}
-		if (slots[slot] == 0)
+		__builtin_prefetch(&slots[homes[at + ROWS_AHEAD]]);
+		__builtin_prefetch(stored + (soon - (soon > 0)) * n_words);
+		while ((id = slots[slot]) != 0 &&
+			   !is_tuple_of(stored + (id - 1) * n_words, words, row, n_words))
+			slot = (slot + 1) & mask;
+		if (id == 0)
 		{
 #pragma GCC unroll 4
 			for (size_t k = 0; k < n_words; k++)
-				stored[n * n_words + k] = rows.words[k][row];
-			slots[slot] = ++n;
+				stored[n * n_words + k] = words[k][row];
+			slots[slot] = id = ++n;
 		}
-		ids[row] = slots[slot] - 1;
+		ids[row] = id - 1;
 	}
 	t->n = n;
 	t->words->len = n * n_words * sizeof *stored;
+}
+
+/* Sets the first slot of each listed row, and of ROWS_AHEAD more. */
+static void
+find_homes(const BfiWordTable *t, const int64_t *const *words, const uint16_t *list,
+		   int32_t n_listed, uint32_t *restrict homes)
+{
+	const uint32_t mask = (uint32_t) (count_slots(t) - 1);
+	int64_t hashes[BF_BATCH_ROWS];
+
+	for (int32_t k = 0; k < t->n_hashed; k++)
+		hash_words(t, k, words[k], list[n_listed - 1] + 1, hashes);
+	for (int32_t at = 0; at < n_listed; at++)
+		homes[at] = (uint32_t) hashes[list[at]] & mask;
+	memset(homes + n_listed, 0, ROWS_AHEAD * sizeof *homes);
 }
 
 BfStatus
 bfi_word_table_find(BfiWordTable *t, const int64_t *const *words, const uint16_t *list,
 					int32_t n_listed, uint32_t *ids, BfError *err)
 {
-	int64_t hashes[BF_BATCH_ROWS];
-	const Batch rows = {words, hashes, list, n_listed};
+	uint32_t homes[BF_BATCH_ROWS + ROWS_AHEAD];
 
 	BF_ASSERT(n_listed > 0 && t->n_hashed > 0);
 	BF_TRY(make_room(t, n_listed, err));
-	for (int32_t k = 0; k < t->n_hashed; k++)
-		hash_words(t, k, words[k], list[n_listed - 1] + 1, hashes);
+	find_homes(t, words, list, n_listed, homes);
 	switch (t->n_words)
 	{
-		case 1: find_tuples(t, rows, ids, 1); break;
-		case 2: find_tuples(t, rows, ids, 2); break;
-		case 3: find_tuples(t, rows, ids, 3); break;
-		case 4: find_tuples(t, rows, ids, 4); break;
-		default: find_tuples(t, rows, ids, (size_t) t->n_words); break;
+		case 1: find_tuples(t, words, list, homes, n_listed, ids, 1); break;
+		case 2: find_tuples(t, words, list, homes, n_listed, ids, 2); break;
+		case 3: find_tuples(t, words, list, homes, n_listed, ids, 3); break;
+		case 4: find_tuples(t, words, list, homes, n_listed, ids, 4); break;
+		default: find_tuples(t, words, list, homes, n_listed, ids, (size_t) t->n_words); break;
 	}
 	return BF_OK;
 }

@@ -36,10 +36,17 @@ typedef struct Column
 	bool absent; /* it has no field */
 } Column;
 
+typedef struct TextField
+{
+	int32_t lane;
+	size_t offset; /* of its length in a row */
+} TextField;
+
 typedef struct Layout
 {
-	size_t row_bytes;  /* of the fields */
-	int32_t texts_end; /* the lane behind the last BYTES; 0: there is none */
+	size_t row_bytes; /* of the fields */
+	int32_t n_texts;
+	TextField *texts; /* the BYTES lanes that are not absent */
 	Column *columns;
 } Layout;
 
@@ -75,9 +82,6 @@ typedef struct Writing
 	int64_t **rooms; /* two by lane, for lengths and validity; NULL until needed */
 	Field *fields;
 	int32_t n_fields;
-	int32_t *texts; /* the BYTES lanes */
-	int32_t n_texts;
-
 } Writing;
 
 struct BfParts
@@ -192,8 +196,6 @@ begin_writing(BfParts *p, BfError *err)
 	BF_TRY(bf_buffer_new(a, SIZE_MAX, &w->large, err));
 	BF_NEW(a, w->rooms, 2 * p->shape.n_lanes, err);
 	BF_NEW(a, w->fields, 2 * p->shape.n_lanes, err);
-	BF_NEW(a, w->texts, p->shape.n_lanes, err);
-
 	p->writing = w;
 	return BF_OK;
 }
@@ -250,6 +252,7 @@ fit_layout(BfParts *p, const BfLane *lanes, BfError *err)
 	BF_TRY(close_chunks(p, err));
 	BF_NEW(p->arena, layout, 1, err);
 	BF_NEW(p->arena, layout->columns, p->shape.n_lanes, err);
+	BF_NEW(p->arena, layout->texts, p->shape.n_lanes, err);
 	for (int32_t i = 0; i < p->shape.n_lanes; i++)
 	{
 		Column *c = &layout->columns[i];
@@ -258,8 +261,8 @@ fit_layout(BfParts *p, const BfLane *lanes, BfError *err)
 		*c = widened(old != NULL ? old->columns[i]
 								 : (Column){.ones = is_constant(&lanes[i], true), .absent = true},
 					 &lanes[i]);
-		layout->texts_end =
-			lanes[i].kind == BF_LANE_BYTES && !c->absent ? i + 1 : layout->texts_end;
+		if (lanes[i].kind == BF_LANE_BYTES && !c->absent)
+			layout->texts[layout->n_texts++] = (TextField){i, layout->row_bytes};
 		layout->row_bytes += (size_t) c->width + c->nullable;
 	}
 	layout->row_bytes = layout->row_bytes < ROW_BYTES_MIN ? ROW_BYTES_MIN : layout->row_bytes;
@@ -286,7 +289,7 @@ find_fields(BfParts *p, const BfLane *lanes, const uint64_t *rows, int32_t n, Bf
 {
 	Writing *w = p->writing;
 
-	w->n_fields = w->n_texts = 0;
+	w->n_fields = 0;
 	for (int32_t k = 0; k < p->shape.n_lanes; k++)
 	{
 		const Column *c = &p->layout->columns[k];
@@ -295,7 +298,6 @@ find_fields(BfParts *p, const BfLane *lanes, const uint64_t *rows, int32_t n, Bf
 
 		if (l->kind == BF_LANE_BYTES && !c->absent)
 		{
-			w->texts[w->n_texts++] = k;
 			BF_TRY(computed_field(p, 2 * k, c->width, &values, err));
 			BF_EACH_ROW(rows, n,
 						values[i] = bf_valid(l->valid, (int32_t) i) ? bf_lane_view(l, i).len : 0);
@@ -320,19 +322,20 @@ put_field(const Field *f, size_t row, uint8_t *at)
 }
 
 static inline void
-put_row(const Writing *w, const BfLane *lanes, int64_t row, size_t row_bytes, uint8_t *restrict to)
+put_row(const Writing *w, const BfLane *lanes, int64_t row, const Layout *layout,
+		uint8_t *restrict to)
 {
 	uint8_t *at = to;
 
 	for (const Field *f = w->fields, *end = f + w->n_fields; f < end; at += f->width, f++)
 		put_field(f, (size_t) row, at);
-	at = to + row_bytes;
-	for (int32_t t = 0; t < w->n_texts; t++)
+	at = to + layout->row_bytes;
+	for (const TextField *t = layout->texts; t < layout->texts + layout->n_texts; t++)
 	{
-		const size_t len = (size_t) w->rooms[2 * w->texts[t]][row];
+		const size_t len = (size_t) w->rooms[2 * t->lane][row];
 
 		if (len > 0)
-			memcpy(at, bf_lane_view(&lanes[w->texts[t]], row).ptr, len);
+			memcpy(at, bf_lane_view(&lanes[t->lane], row).ptr, len);
 		at += len;
 	}
 }
@@ -343,7 +346,7 @@ write_large(BfParts *p, Part *part, const BfLane *lanes, int64_t row, size_t byt
 	BfBuffer *large = p->writing->large;
 
 	BF_TRY(bf_buffer_reserve(large, bytes + SPARE_BYTES, err));
-	put_row(p->writing, lanes, row, p->layout->row_bytes, large->data);
+	put_row(p->writing, lanes, row, p->layout, large->data);
 	return add_chunk(p, part, large->data, bytes, 1, err);
 }
 
@@ -388,17 +391,17 @@ write_any(BfParts *p, const BfLane *lanes, const int64_t *hashes, const uint16_t
 		  BfError *err)
 {
 	const Writing w = *p->writing; /* which no store can change */
-	const size_t row_bytes = p->layout->row_bytes;
+	const Layout layout = *p->layout;
 
 	for (int32_t i = 0; i < n; i++)
 	{
 		const size_t number = part_of(p, hashes, list[i]);
 		Part *part = &p->parts[number];
-		size_t bytes = row_bytes;
+		size_t bytes = layout.row_bytes;
 		uint8_t *to;
 
-		for (int32_t t = 0; t < w.n_texts; t++)
-			bytes += (size_t) w.rooms[2 * w.texts[t]][list[i]];
+		for (int32_t t = 0; t < layout.n_texts; t++)
+			bytes += (size_t) w.rooms[2 * layout.texts[t].lane][list[i]];
 		if (BF_UNLIKELY(part->open_bytes + bytes > BF_PARTS_CHUNK_BYTES))
 			BF_TRY(close_chunk(p, number, err));
 		if (BF_UNLIKELY(bytes > BF_PARTS_CHUNK_BYTES))
@@ -410,7 +413,7 @@ write_any(BfParts *p, const BfLane *lanes, const int64_t *hashes, const uint16_t
 		__builtin_prefetch(to + bytes + WRITE_AHEAD_BYTES, 1);
 		part->open_bytes += (uint32_t) bytes;
 		part->open_rows++;
-		put_row(&w, lanes, list[i], row_bytes, to);
+		put_row(&w, lanes, list[i], &layout, to);
 	}
 	return BF_OK;
 }
@@ -421,8 +424,8 @@ write_with_text(BfParts *p, const BfLane *lanes, const int64_t *hashes, const ui
 				int32_t n, const int n_fields, BfError *err)
 {
 	const Writing w = *p->writing; /* which no store can change */
-	const BfLane text = lanes[*w.texts];
-	const int64_t *lengths = w.rooms[2 * *w.texts];
+	const BfLane text = lanes[p->layout->texts->lane];
+	const int64_t *lengths = w.rooms[2 * p->layout->texts->lane];
 	const size_t row_bytes = p->layout->row_bytes;
 	Field fields[SHORT_FIELDS_MAX];
 
@@ -469,14 +472,16 @@ bf_parts_write_hashed(BfParts *p, const BfLane *lanes, const int64_t *hashes, co
 	BF_TRY(fit_layout(p, lanes, err));
 	BF_TRY(find_fields(p, lanes, rows, n, err));
 	p->n_rows += n_listed;
-	switch (p->writing->n_texts != 1 ? 0 : p->writing->n_fields)
+	switch (p->layout->n_texts != 1 ? 0 : p->writing->n_fields)
 	{
 		case 1: return write_with_text(p, lanes, hashes, list, n_listed, 1, err);
 		case 2: return write_with_text(p, lanes, hashes, list, n_listed, 2, err);
 		case 3: return write_with_text(p, lanes, hashes, list, n_listed, 3, err);
+		case SHORT_FIELDS_MAX:
+			return write_with_text(p, lanes, hashes, list, n_listed, SHORT_FIELDS_MAX, err);
 		default: break;
 	}
-	switch (p->writing->n_texts > 0 ? 0 : p->writing->n_fields)
+	switch (p->layout->n_texts > 0 ? 0 : p->writing->n_fields)
 	{
 		case 1: return write_short(p, hashes, list, n_listed, 1, err);
 		case 2: return write_short(p, hashes, list, n_listed, 2, err);
@@ -579,6 +584,32 @@ make_room(BfPartsReader *r, int32_t lane, BfError *err)
 			   : bf_lane_room(r->arena, r->shape.kinds[lane], &r->rooms[lane], err);
 }
 
+/* It is inlined once for one BYTES lane. */
+static inline __attribute__((always_inline)) void
+find_rows_with_texts(BfPartsReader *r, const Layout *layout, const uint8_t *at, int32_t first,
+					 int32_t end, const int32_t n_texts)
+{
+	const size_t row_bytes = layout->row_bytes;
+	const TextField head = *layout->texts;
+	BfView *views = r->rooms[head.lane].data;
+
+	for (int32_t i = first; i < end; i++)
+	{
+		const uint8_t *row = r->rows[i] = at;
+		const uint32_t len = bf_load32le(row + head.offset);
+
+		views[i] = (BfView){at + row_bytes, len};
+		at += row_bytes + len;
+		for (const TextField *t = layout->texts + 1; t < layout->texts + n_texts; t++)
+		{
+			const BfView text = {at, bf_load32le(row + t->offset)};
+
+			((BfView *) r->rooms[t->lane].data)[i] = text;
+			at += text.len;
+		}
+	}
+}
+
 /* Finds the rows of a chunk, and with them the values of the BYTES lanes. */
 static void
 find_rows(BfPartsReader *r, const Chunk *c, const uint8_t *at, int32_t first)
@@ -587,25 +618,12 @@ find_rows(BfPartsReader *r, const Chunk *c, const uint8_t *at, int32_t first)
 	const size_t row_bytes = layout->row_bytes;
 	const int32_t end = first + c->n;
 
-	for (int32_t i = first; layout->texts_end == 0 && i < end; i++, at += row_bytes)
+	for (int32_t i = first; layout->n_texts == 0 && i < end; i++, at += row_bytes)
 		r->rows[i] = at;
-	for (int32_t i = first; layout->texts_end > 0 && i < end; i++)
-	{
-		const uint8_t *field = r->rows[i] = at;
-
-		at += row_bytes;
-		for (int32_t k = 0; k < layout->texts_end; k++)
-		{
-			if (r->shape.kinds[k] == BF_LANE_BYTES && !layout->columns[k].absent)
-			{
-				const uint32_t len = bf_load32le(field);
-
-				((BfView *) r->rooms[k].data)[i] = (BfView){at, len};
-				at += len;
-			}
-			field += layout->columns[k].width + layout->columns[k].nullable;
-		}
-	}
+	if (layout->n_texts == 1)
+		find_rows_with_texts(r, layout, at, first, end, 1);
+	else if (layout->n_texts > 1)
+		find_rows_with_texts(r, layout, at, first, end, layout->n_texts);
 }
 
 /* The batches depend on the chunks alone, since a join that reads them again knows rows by place.
