@@ -11,6 +11,8 @@
 #define EXTENT_BYTES_MAX ((size_t) 256 << 10)
 /* A writer has a buffer for one extent, which must be a small part of the memory. */
 #define EXTENTS_IN_MEMORY 8
+/* At most this part of a write is padding. */
+#define PADDING_PART 16
 #define SLAB_BYTES_MIN ((size_t) 16 << 10)
 /* With the arena's header, this fills two huge pages. */
 #define SLAB_BYTES_MAX (((size_t) 4 << 20) - 256)
@@ -205,8 +207,16 @@ bf_spool_flush(BfSpoolWriter *w, BfError *err)
 static BfStatus
 next_extent(BfSpoolWriter *w, BfError *err)
 {
+	const size_t rest = bf_spool_extent_bytes(w->spool) - w->extent_used;
 	Extent *e;
 
+	/* The kernel takes a whole extent in fewer and larger pages than most of one. */
+	if (w->n_unwritten > rest * PADDING_PART)
+	{
+		memset(w->unwritten + w->n_unwritten, 0, rest);
+		w->n_unwritten += rest;
+		w->extent_used += rest;
+	}
 	BF_TRY(bf_spool_flush(w, err));
 	BF_NEW_RAW(w->arena, e, 1, err);
 	*e = (Extent){w->extent, bf_spool_take_extent(w->spool)};
