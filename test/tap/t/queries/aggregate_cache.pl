@@ -97,6 +97,14 @@ is(third("SELECT $_, count(*) FROM @ GROUP BY 1"), 6, "kept: $_") for 'ts::date:
 is(third('SELECT concat(shop::regclass), count(*) FROM @ GROUP BY 1'), 0, 'not kept: a text from the catalog');
 sql(q{SET plan_cache_mode = force_generic_plan; PREPARE p(int) AS SELECT sum(n + $1) - sum(n) = $1 * count(n) FROM e});
 is(sql('EXECUTE p(1); EXECUTE p(1); EXECUTE p(1); EXECUTE p(2); RESET plan_cache_mode'), "t\nt\nt\nt", 'parameters');
+sql(q{SET plan_cache_mode = force_generic_plan; SET bifang.enable_run_constants = off;
+	PREPARE last(int) AS SELECT sum(n + 1), sum(n + 2), sum(n + 3), sum(n + $1) FROM e; PREPARE second(int) AS SELECT sum(n + 1), sum(n + $1), sum(n + 3), sum(n + 4) FROM e});
+is(sql('EXECUTE last(4);' x 3 . 'EXECUTE second(2); RESET plan_cache_mode; RESET bifang.enable_run_constants'),
+	sql('SELECT sum(n + 1), sum(n + 2), sum(n + 3), sum(n + 4) FROM h;' x 4), 'parameters among sums that differ by a constant');
+my $many = 'SELECT id / 40, count(*), sum(n) FROM @ GROUP BY 1';
+agrees("$many ORDER BY 1 LIMIT 5", 'a limit of the groups');
+is(answered($many), 6, 'keeps all groups of the files');
+agrees($many, 'and they are whole');
 for my $role (qw(k1 k1 k1 k2))
 {
 	sql("SET ROLE $role");

@@ -339,6 +339,9 @@ build(BifangNode *n, Bitmapset *columns)
 		bifang_group_cache_begin(
 			n, list_make3(bifang_row_key_exprs(g->keys), g->others, s.aggregates));
 	g->cache = n->cache;
+	/* A key does not tell a parameter from a constant, but only sums with constants are shared. */
+	bifang_foreach (Node, value, g->cache != NULL ? s.values : NIL)
+		appendStringInfoChar(&g->cache->forms, IsA(value, Var) ? 'c' : 'd');
 	f = bifang_build(n, linitial(n->css.custom_ps), &n->substitute->below[0], want);
 	bifang_add_group(f, g);
 	exprs = (List *) over_groups((Node *) exprs, &s);
