@@ -131,6 +131,7 @@ my @limited = (
 	'SELECT id, count(*) FROM large GROUP BY 1 HAVING count(*) = 2 ORDER BY 1 LIMIT 7',
 	'SELECT id, k, count(*) FROM large GROUP BY ROLLUP (1, 2) ORDER BY 1, 2 LIMIT 7',
 	'SELECT id, count(*) c FROM large GROUP BY 1 ORDER BY c, 1 LIMIT 7',
+	'SELECT n, count(*) c FROM bursts GROUP BY 1 ORDER BY c, n DESC LIMIT 7',
 	'SELECT id, count(*) c FROM large GROUP BY 1 ORDER BY -id LIMIT 7',
 	# A group that has lost rows would divide by zero.
 	'SELECT id, 10 / (count(*) - 1) q FROM large GROUP BY 1 ORDER BY 1, q LIMIT 3',
