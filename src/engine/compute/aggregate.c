@@ -304,6 +304,7 @@ add_to_few(uint32_t *ids, const uint64_t *rows, int32_t n, uint32_t n_groups, in
 	const int64_t *x[SUMS_AT_ONCE];
 	int64_t i;
 
+	BF_ASSERT(n_sums > 0);
 #pragma GCC unroll 8
 	for (int k = 0; k < n_sums; k++)
 		x[k] = folds[k]->values->data.ints;

@@ -128,7 +128,7 @@ static BfStatus
 number_codes(Key *k, const BfLane *l, const uint64_t *rows, int32_t n, BfError *err)
 {
 	const uint32_t *codes = l->codes;
-	uint32_t unknown[BF_BATCH_ROWS];
+	uint32_t unknown[BF_BATCH_ROWS] = {};
 	int64_t *out = k->room;
 	int32_t n_unknown = 0;
 	uint32_t *entries;
@@ -158,7 +158,7 @@ number_codes(Key *k, const BfLane *l, const uint64_t *rows, int32_t n, BfError *
 static BfStatus
 number_texts(Key *k, const BfLane *l, const uint64_t *rows, int32_t n, BfError *err)
 {
-	uint64_t wanted[BF_VALIDITY_WORDS];
+	uint64_t wanted[BF_VALIDITY_WORDS] = {};
 	uint32_t numbers[BF_BATCH_ROWS];
 	int64_t *out = k->room;
 
@@ -449,6 +449,7 @@ look_up_codes(const BfGroups *g, const uint64_t *rows, int32_t n, uint32_t *rest
 	uint32_t groups[FEW_ENTRIES];
 	uint32_t any = 0;
 
+	BF_ASSERT(g->n_keys <= 2);
 	for (size_t i = 0; i < n_a; i++)
 		for (size_t k = 0; k < n_b; k++)
 		{
@@ -609,8 +610,8 @@ find_runs(BfGroups *g, const BfLane *const *keys, const uint64_t *rows, int32_t 
 
 	if (n == 0 || g->runs_rest-- > 0)
 		return false;
-	for (int32_t w = 0; w < bf_lane_words(n); w++)
-		firsts[w] = ~(rows[w] << 1);
+	for (int32_t w = 0; w < BF_VALIDITY_WORDS; w++)
+		firsts[w] = w < bf_lane_words(n) ? ~(rows[w] << 1) : 0;
 	for (int32_t k = 0; k < g->n_keys; k++)
 		mark_changes(keys[k], n, firsts);
 	for (int32_t w = 0; w < bf_lane_words(n); w++)

@@ -65,6 +65,7 @@ bf_hash_texts(const BfLane *l, uint64_t seed, const uint64_t *rows, int32_t n, u
 	int32_t n_listed = 0;
 
 	memset(words, 0, (size_t) n * sizeof *words);
+	memset(list, 0, (size_t) n * sizeof *list);
 	BF_EACH_ROW(rows, n, {
 		list[n_listed] = (uint16_t) i;
 		n_listed += bf_lane_view(l, i).len > 0;

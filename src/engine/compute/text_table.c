@@ -38,9 +38,12 @@ copy_texts(BfiTextTable *t, const BfView *texts, const uint16_t *list, int32_t n
 	t->texts->len += (size_t) n * sizeof *copies;
 	for (int32_t i = 0; i < n; to += copies[i++].len)
 	{
-		copies[i] = (BfView){to, texts[list[i]].len};
-		if (copies[i].len > 0)
-			memcpy(to, texts[list[i]].ptr, copies[i].len);
+		const BfView text = texts[list[i]];
+
+		BF_ASSERT(text.len == 0 || text.ptr != NULL);
+		copies[i] = (BfView){to, text.len};
+		if (text.len > 0)
+			memcpy(to, text.ptr, text.len);
 	}
 	return BF_OK;
 }

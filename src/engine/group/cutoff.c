@@ -46,8 +46,8 @@ static void
 rank_by_hash(int64_t cutoff, const BfLane *keys, int32_t n_keys, int32_t n, uint64_t *rows,
 			 int64_t *ranks)
 {
-	const BfLane *numbers[BF_GROUPS_KEYS_MAX];
-	const BfLane *texts[BF_GROUPS_KEYS_MAX];
+	const BfLane *numbers[BF_GROUPS_KEYS_MAX] = {};
+	const BfLane *texts[BF_GROUPS_KEYS_MAX] = {};
 	int64_t of_texts[BF_BATCH_ROWS];
 	int32_t n_numbers = 0;
 	int32_t n_texts = 0;
