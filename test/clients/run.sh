@@ -43,7 +43,7 @@ serve() {
 	SERVER_LOG=$(test/tools/server.sh log clients)
 	export SERVER_LOG
 	eval "$(test/tools/server.sh env clients)"
-	test/tools/server.sh start clients fresh shared_preload_libraries=bifang_fdw,auto_explain listen_addresses=127.0.0.1 fsync=off \
+	test/tools/server.sh start clients fresh bifang.page_cache=on shared_preload_libraries=bifang_fdw,auto_explain listen_addresses=127.0.0.1 fsync=off \
 		statement_timeout=300s timezone=UTC \
 		auto_explain.log_analyze=on auto_explain.log_timing=off auto_explain.log_verbose=on auto_explain.log_format=json &&
 		"$1" test/clients/twins.py

@@ -64,7 +64,7 @@ ratio() {
 start_server() {
 	# The tests' servers have these caches off. Here they have their default sizes.
 	test/tools/server.sh start "$name" fresh bifang.worker=on shared_buffers=128MB \
-		bifang.aggregate_cache=16MB bifang.predicate_cache=4MB client_min_messages=warning
+		bifang.aggregate_cache=16MB bifang.predicate_cache=4MB bifang.page_cache=on client_min_messages=warning
 	trap finish EXIT
 	eval "$(test/tools/server.sh env "$name")"
 	directory=$(test/tools/server.sh path "$name")
