@@ -99,9 +99,11 @@ make_direct(BfPageValue *value)
 	const BfiColumn *c = o->column;
 	const BfiPageHeader *h = &o->head.header;
 	const bool is_dictionary = h->type == BFI_PAGE_DICTIONARY;
+	const bool has_integers = c->leaf->storage == BF_STORE_I32 || c->leaf->storage == BF_STORE_I64;
 	BfError ignored = {0};
-	BfiDirectSource source = {c->leaf->physical, c->leaf->width, c->page.encoding, c->page.n_values,
-							  value->body[1]};
+	BfiDirectSource source = {c->leaf->physical, c->leaf->width,
+							  c->page.encoding,	 c->page.n_values,
+							  value->body[1],	 has_integers ? &c->values.dict : NULL};
 
 	if (c->values.carry_previous || (is_dictionary && c->leaf->physical != BFI_BYTE_ARRAY))
 		return;

@@ -306,7 +306,7 @@ read_stretch(BfiColumn *c, int32_t start, int32_t k, Reading *r, BfError *err)
 	void *to;
 
 	BF_TRY(read_validity(c, start, k, &ones, err));
-	r->any_outside |= !bfi_column_has_codes(c);
+	r->any_outside |= !bfi_column_is_of_dictionary(c);
 	r->any_null |= ones < (uint32_t) k;
 	BF_NEVER(err, (int32_t) ones > c->values.left);
 	if (codes && r->first)

@@ -685,6 +685,12 @@ bfi_column_has_codes(const BfiColumn *c)
 {
 	return c->values.methods->codes;
 }
+/* Are the values of the current page entries of the dictionary, which have been converted? */
+static inline bool
+bfi_column_is_of_dictionary(const BfiColumn *c)
+{
+	return bfi_column_has_codes(c) || c->page.direct.is_of_dictionary;
+}
 /* Physical values as decoded (I32, I64, float, double, U8, views) to storage. */
 extern BfStatus bfi_convert(const BfiLeaf *leaf, const void *in, int32_t n, void *out, int64_t at,
 							BfError *err) BF_MUST_CHECK;

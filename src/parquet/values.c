@@ -42,8 +42,7 @@ BfStatus
 bfi_column_decode(BfiColumn *c, int32_t n, void *out, BfError *err)
 {
 	BF_ASSERT(n <= BF_BATCH_ROWS && n <= c->values.left);
-	/* Entries of a dictionary have been converted. */
-	if (c->leaf->convert == BFI_CONVERT_NONE || bfi_column_has_codes(c))
+	if (c->leaf->convert == BFI_CONVERT_NONE || bfi_column_is_of_dictionary(c))
 		return bfi_values_decode(&c->values, n, out, err);
 	BF_TRY(bfi_values_decode(&c->values, n, c->shared->native, err));
 	return bfi_convert(c->leaf, c->shared->native, n, out, c->values.at, err);
@@ -61,7 +60,7 @@ bfi_column_can_pick(const BfiColumn *c)
 BfStatus
 bfi_column_pick(BfiColumn *c, int32_t n, BfiPicks picks, void *out, BfError *err)
 {
-	const bool converts = c->leaf->convert != BFI_CONVERT_NONE && !bfi_column_has_codes(c);
+	const bool converts = c->leaf->convert != BFI_CONVERT_NONE && !bfi_column_is_of_dictionary(c);
 	const size_t size = bf_storage_size(c->leaf->storage);
 	const uint8_t *dense = c->shared->dense;
 

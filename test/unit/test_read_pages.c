@@ -333,7 +333,7 @@ static BfiDirect
 direct_form_of(const char *plain, size_t bytes, int32_t n)
 {
 	const BfiDirectSource from = {
-		BFI_BYTE_ARRAY, 0, BFI_PLAIN, n, {(const uint8_t *) plain, (uint32_t) bytes}};
+		BFI_BYTE_ARRAY, 0, BFI_PLAIN, n, {(const uint8_t *) plain, (uint32_t) bytes}, NULL};
 	BfiDirect direct = {0};
 	BfView section;
 

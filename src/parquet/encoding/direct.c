@@ -8,6 +8,8 @@
 #define INTEGERS_HEAD_BYTES 16
 /* Kernels unpack at most so many bits quickly. Wider distances take 32. */
 #define QUICK_WIDTH_MAX 25
+/* Distances may take so many bits more than the codes that they replace. */
+#define CODE_GROWTH_MAX 8
 #define TEXTS_BYTES_MAX ((size_t) 24 << 20)
 
 typedef struct State
@@ -35,7 +37,7 @@ section_of(const BfiValues *v)
 static uint32_t
 width_of(const BfiValues *v)
 {
-	return (uint32_t) bf_load64le(section_of(v) + 8);
+	return bf_load32le(section_of(v) + 8);
 }
 
 /* Makes values of the n distances in v->scratch. */
@@ -47,7 +49,7 @@ add_least(const BfiValues *v, int32_t n, void *out)
 	const uint32_t *distances = v->scratch;
 	size_t i = 0;
 
-	if (v->physical == BFI_INT64)
+	if (bf_load32le(section_of(v) + 12) == sizeof(int64_t))
 	{
 		bf_kernels()->widen((const int32_t *) distances, n, least, out);
 		return;
@@ -140,6 +142,8 @@ decode_all(BfArena *a, const BfiDirectSource *from, size_t size, void **out, BfE
 	BF_TRY_PTR(a, v.spare, bf_arena_alloc(a, BF_BATCH_ROWS * sizeof(BfView)), err);
 	BF_TRY_PTR(a, values, bf_arena_alloc_array(a, (size_t) from->n, size), err);
 	BF_TRY(bfi_values_init(a, &v, err));
+	if (from->integers != NULL)
+		v.dict = *from->integers;
 	BF_TRY(bfi_values_begin(&v, from->encoding, from->section, from->n, 0, err));
 	while (v.left > 0)
 		BF_TRY(bfi_values_decode(&v, BF_MIN(v.left, BF_BATCH_ROWS),
@@ -149,9 +153,10 @@ decode_all(BfArena *a, const BfiDirectSource *from, size_t size, void **out, BfE
 }
 
 static BfStatus
-make_integers(BfArena *a, const BfiDirectSource *from, BfiDirect *direct, BfView *section,
-			  BfError *err)
+make_integers(BfArena *a, const BfiDirectSource *from, bool has_codes, BfiDirect *direct,
+			  BfView *section, BfError *err)
 {
+	const uint32_t value_bytes = has_codes ? from->integers->value_bytes : from->width;
 	const size_t n_packed = ((size_t) from->n + 7) / 8 * 8;
 	int64_t least, greatest;
 	uint32_t *distances;
@@ -161,9 +166,9 @@ make_integers(BfArena *a, const BfiDirectSource *from, BfiDirect *direct, BfView
 	int64_t *wide;
 	void *values;
 
-	BF_TRY(decode_all(a, from, from->width, &values, err));
+	BF_TRY(decode_all(a, from, value_bytes, &values, err));
 	wide = values;
-	if (from->physical == BFI_INT32)
+	if (value_bytes == sizeof(int32_t))
 	{
 		BF_NEW_RAW(a, wide, from->n, err);
 		bf_kernels()->widen(values, from->n, 0, wide);
@@ -171,16 +176,18 @@ make_integers(BfArena *a, const BfiDirectSource *from, BfiDirect *direct, BfView
 	bf_kernels()->bounds(wide, from->n, &least, &greatest);
 	span = (uint64_t) greatest - (uint64_t) least;
 	width = span == 0 ? 0 : 64 - (uint32_t) __builtin_clzll(span);
-	if (width > (from->physical == BFI_INT32 ? QUICK_WIDTH_MAX : 31))
+	if (width > (value_bytes == sizeof(int32_t) ? QUICK_WIDTH_MAX : 31) ||
+		(has_codes && width > from->section.ptr[0] + (uint32_t) CODE_GROWTH_MAX))
 		return BF_OK;
 	width = width > QUICK_WIDTH_MAX ? 32 : width;
 	BF_NEW(a, distances, n_packed, err);
 	BF_NEW_RAW(a, bytes, INTEGERS_HEAD_BYTES + n_packed / 8 * width + BFI_PACK_SLACK, err);
 	bf_kernels()->narrow(wide, from->n, least, distances);
 	bf_store64le(bytes, (uint64_t) least);
-	bf_store64le(bytes + 8, width);
+	bf_store32le(bytes + 8, width);
+	bf_store32le(bytes + 12, value_bytes);
 	bfi_pack32(distances, (uint32_t) n_packed, width, bytes + INTEGERS_HEAD_BYTES);
-	*direct = (BfiDirect){.form = BFI_DIRECT_INTEGERS};
+	*direct = (BfiDirect){.form = BFI_DIRECT_INTEGERS, .is_of_dictionary = has_codes};
 	*section = (BfView){bytes, (uint32_t) (INTEGERS_HEAD_BYTES + n_packed / 8 * width)};
 	return BF_OK;
 }
@@ -240,11 +247,13 @@ bfi_direct_make(BfArena *a, const BfiDirectSource *from, BfiDirect *direct, BfVi
 {
 	const BfiEncoding *e = bfi_encoding_find(from->encoding);
 
-	if (from->n == 0 || e == NULL || e->methods->codes)
+	if (from->n == 0 || e == NULL)
 		return BF_OK;
+	if (e->methods->codes)
+		return from->integers == NULL ? BF_OK : make_integers(a, from, true, direct, section, err);
 	if (from->physical == BFI_BYTE_ARRAY)
 		return make_texts(a, from, direct, section, err);
 	if (from->physical == BFI_INT32 || from->physical == BFI_INT64)
-		return make_integers(a, from, direct, section, err);
+		return make_integers(a, from, false, direct, section, err);
 	return BF_OK;
 }

@@ -1,7 +1,8 @@
 /*
  * parquet/encoding/direct.h: forms of a values section in which any value is found by its number.
  *
- *     INTEGERS   i64 the least value, u64 a width, each value's distance from it in so many bits
+ *     INTEGERS   i64 the least value, u32 a width, u32 the bytes of a value, then each value's
+ *                distance from the least in so many bits
  *     TEXTS      u32 the start of each value and the end of the last, then their bytes
  *
  * The page cache stores pages so. No file has these forms, and their bytes are trusted.
@@ -25,6 +26,7 @@ typedef struct BfiDirect
 	uint32_t longest; /* of TEXTS, in bytes */
 	bool are_texts;	  /* all are UTF-8 without a zero byte */
 	bool are_ascii;
+	bool is_of_dictionary; /* INTEGERS: they are its entries, in their form */
 } BfiDirect;
 
 typedef struct BfiDirectSource
@@ -34,6 +36,7 @@ typedef struct BfiDirectSource
 	int32_t encoding;
 	int32_t n;
 	BfView section;
+	const BfiDictionary *integers; /* the chunk's dictionary, if its entries are such; else NULL */
 } BfiDirectSource;
 
 /* Sets *direct and *section, in `a`. It leaves both alone if no direct form is better, and after an
