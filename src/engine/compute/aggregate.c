@@ -246,36 +246,65 @@ sum_in_register(const BfiFold *f, int32_t n)
 	return isfinite(sum);
 }
 
+/* Where most rows count, the others are taken from the sum of all. */
+static bf_i128
+sum_of_rows(const BfLane *l, const uint64_t *rows, int32_t n)
+{
+	uint64_t others[BF_VALIDITY_WORDS];
+	bf_i128 sum = 0;
+
+	if (bf_validity_count(rows, n) <= n / 2)
+	{
+		BF_EACH_ROW(rows, n, sum += l->data.ints[i]);
+		return sum;
+	}
+	if (l->low > INT64_MIN / BF_BATCH_ROWS && l->high < INT64_MAX / BF_BATCH_ROWS)
+		sum = bf_kernels()->sum(l->data.ints, n);
+	else
+		sum = bf_kernels()->sum_exact(l->data.ints, n);
+	bf_bits_first(others, n, BF_VALIDITY_WORDS);
+	for (int32_t w = 0; w < bf_lane_words(n); w++)
+		others[w] &= ~rows[w];
+	BF_EACH_ROW(others, n, sum -= l->data.ints[i]);
+	return sum;
+}
+
+/* Takes the least or greatest value of all rows. False: it is better than the result so far, but no
+ * row that counts has it. */
+static bool
+take_extreme(const BfiFold *f, int32_t n)
+{
+	const int64_t *x = f->values->data.ints;
+	BfiWord *r = BFI_RESULTS(f);
+	uint64_t having[BF_VALIDITY_WORDS];
+	uint64_t any = 0;
+	int64_t low, high, extreme;
+
+	bf_kernels()->bounds(x, n, &low, &high);
+	extreme = f->kind == BF_FOLD_MIN ? low : high;
+	if (f->kind == BF_FOLD_MIN ? extreme >= r->i : extreme <= r->i)
+		return true;
+	bf_kernels()->between64(x, n, extreme, extreme, having);
+	for (int32_t w = 0; w < bf_lane_words(n); w++)
+		any |= having[w] & f->rows[w];
+	r->i = any != 0 ? extreme : r->i;
+	return any != 0;
+}
+
 /* Values into the only group, without going through memory. false: it can't be done so. */
 static bool
 fold_in_registers(const BfiFold *f, int32_t n)
 {
-	const BfLane *l = f->values;
-	bool all = bf_validity_count(f->rows, n) == n;
 	BfiWord *r = BFI_RESULTS(f);
-	int64_t low;
-	int64_t high;
+	bf_i128 sum;
 
 	if (f->floats)
 		return f->kind == BF_FOLD_SUM && sum_in_register(f, n);
-	if (f->kind == BF_FOLD_SUM)
-	{
-		bf_i128 sum = r->i;
-
-		if (!all)
-			BF_EACH_ROW(f->rows, n, sum += l->data.ints[i])
-		else if (l->low > INT64_MIN / BF_BATCH_ROWS && l->high < INT64_MAX / BF_BATCH_ROWS)
-			sum += bf_kernels()->sum(l->data.ints, n);
-		else
-			sum += bf_kernels()->sum_exact(l->data.ints, n);
-		r->i = (int64_t) sum;
-		BFI_COUNTS(f->extras)[0] += (int64_t) ((sum - r->i) >> 64);
-		return true;
-	}
-	if (!all || (f->kind != BF_FOLD_MIN && f->kind != BF_FOLD_MAX))
-		return false;
-	bf_kernels()->bounds(l->data.ints, n, &low, &high);
-	r->i = f->kind == BF_FOLD_MIN ? (low < r->i ? low : r->i) : (high > r->i ? high : r->i);
+	if (f->kind != BF_FOLD_SUM)
+		return (f->kind == BF_FOLD_MIN || f->kind == BF_FOLD_MAX) && take_extreme(f, n);
+	sum = r->i + sum_of_rows(f->values, f->rows, n);
+	r->i = (int64_t) sum;
+	BFI_COUNTS(f->extras)[0] += (int64_t) ((sum - r->i) >> 64);
 	return true;
 }
 

@@ -5,6 +5,8 @@
 
 #include "kernels/kernels.h"
 
+#define PREFETCHED_TEXTS 24
+
 /* With three bits for each, about one hash in a hundred passes wrongly. */
 #define HASHES_PER_WORD 4
 /* A filter of so many words is not in the CPU's cache. */
@@ -71,7 +73,12 @@ bf_hash_texts(const BfLane *l, uint64_t seed, const uint64_t *rows, int32_t n, u
 		n_listed += bf_lane_view(l, i).len > 0;
 	});
 	for (int32_t i = 0; i < n_listed; i++)
+	{
+		/* Texts of cached pages are read in place, from memory. */
+		if (i + PREFETCHED_TEXTS < n_listed)
+			__builtin_prefetch(bf_lane_view(l, list[i + PREFETCHED_TEXTS]).ptr);
 		words[list[i]] = hash_text(seed, bf_lane_view(l, list[i]));
+	}
 	return n_listed;
 }
 

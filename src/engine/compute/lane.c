@@ -131,6 +131,18 @@ fits_64_bits(const bf_i128 *x, const uint16_t *rows, int32_t n)
 	return fits;
 }
 
+static void
+add_to_all(const int64_t *x, int32_t n, int64_t plus, int64_t *out)
+{
+	typedef int64_t Pair __attribute__((vector_size(16), aligned(1), may_alias));
+
+#pragma GCC unroll 4
+	for (size_t i = 0; i < (size_t) n / 2; i++)
+		((Pair *) out)[i] = ((const Pair *) x)[i] + plus;
+	if (n % 2 != 0)
+		out[n - 1] = x[n - 1] + plus;
+}
+
 static bool
 take_ints(const BfVector *v, const uint16_t *rows, int32_t n, int64_t plus, BfLaneRoom *room,
 		  BfLane *out)
@@ -162,8 +174,7 @@ take_ints(const BfVector *v, const uint16_t *rows, int32_t n, int64_t plus, BfLa
 	if (__builtin_add_overflow(out->low, plus, &out->low) ||
 		__builtin_add_overflow(out->high, plus, &out->high))
 		return false;
-	for (int32_t i = 0; i < n; i++)
-		((int64_t *) room->data)[i] = out->data.ints[i] + plus;
+	add_to_all(out->data.ints, n, plus, room->data);
 	out->data.raw = room->data;
 	return true;
 }
