@@ -102,6 +102,11 @@ SELECT try('SELECT r.id, e.id FROM e LEFT JOIN r ON e.k <> 0 AND r.id BETWEEN e.
 SELECT try('SELECT (SELECT count(*) FROM r JOIN e ON e.id BETWEEN r.id * 9 AND r.id * 9 + x) FROM generate_series(1, 3) x');
 SELECT try('SELECT r.id, e.id FROM r JOIN e ON ts BETWEEN since AND since + interval ''1 hour'' AND (e.id = r.id OR e.k IN (SELECT k + 1 FROM r))');
 
+-- No bound fails for a row that an equality drops.
+SELECT try('SELECT (SELECT count(*) FROM r JOIN e ON e.id = r.id + 19980 AND e.id > n * x) FROM generate_series(2, 3) x');
+SELECT try('SELECT r.id, e.id FROM e LEFT JOIN r ON e.id = r.id * 6000 AND e.id > r.low::int');
+SELECT try('SELECT r.id, e.id FROM e LEFT JOIN r ON e.id = r.id + 30000 AND e.name::int > r.n');
+
 -- The extremes of the bounds prune the scan.
 SELECT plan_lines($$SELECT count(*) FROM generate_series(timestamptz '2026-03-25', '2026-03-26', '5 min') d
 	LEFT JOIN e ON ts >= d AND ts < d + interval '5 min'$$, true, 'Foreign Scan');

@@ -177,7 +177,9 @@ bifang_defer_error(BfError *err)
 	MemoryContext old;
 
 	(void) bifang_keep_error(err);
-	if (ERRCODE_TO_CATEGORY(kept->sqlerrcode) != ERRCODE_DATA_EXCEPTION)
+	/* The cast of NaN to an integer is "not supported". */
+	if (ERRCODE_TO_CATEGORY(kept->sqlerrcode) != ERRCODE_DATA_EXCEPTION &&
+		kept->sqlerrcode != ERRCODE_FEATURE_NOT_SUPPORTED)
 		return BF_ERR_HOST;
 	old = MemoryContextSwitchTo(TopTransactionContext);
 	err->code = BF_ERR_VALUE;
@@ -187,6 +189,17 @@ bifang_defer_error(BfError *err)
 	kept = NULL;
 	MemoryContextSwitchTo(old);
 	return BF_ERR_VALUE;
+}
+
+void
+bifang_forget_deferred_error(BfError *err)
+{
+	if (err->sys_errno == EDOM && err->offset >= 0 && err->offset == list_length(deferred) - 1)
+	{
+		FreeErrorData(llast(deferred));
+		deferred = list_delete_last(deferred);
+	}
+	bf_error_clear(err);
 }
 
 /* An error is left pending as a cancel, so that it cannot get lost on its way out of the core. */

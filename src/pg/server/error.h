@@ -32,8 +32,10 @@ extern BfStatus bifang_keep_error(BfError *err);
 /* The same, but a data exception becomes BF_ERR_VALUE, which may be reported later or never. The
  * code that has raised it must hold nothing that only an abort would release. */
 extern BfStatus bifang_defer_error(BfError *err);
-/* The same, but the error becomes a pending cancel, for a callback whose callers may pass over a
- * failure. bifang_report raises it for BF_ERR_CANCEL. */
+/* Clears a BF_ERR_VALUE that will never be reported, and frees the error that was just deferred. */
+extern void bifang_forget_deferred_error(BfError *err);
+/* As bifang_keep_error, but the error becomes a pending cancel, for a callback whose callers may
+ * pass over a failure. bifang_report raises it for BF_ERR_CANCEL. */
 extern BfStatus bifang_pend_error(BfError *err);
 /* CHECK_FOR_INTERRUPTS inside a callback of the core. An error becomes a pending cancel, and
  * bifang_report raises it for BF_ERR_CANCEL. */

@@ -112,8 +112,6 @@ extern bool bifang_rows_may_fail(Node *node, const BifangScope *scope);
  * rows (bifang_may_fail).
  */
 extern bool bifang_results_may_fail(const BifangScope *scope);
-/* Can the expression fail other than by an overflow? */
-extern bool bifang_fails_within_range(Node *node, void *context);
 /* Is it unsafe to run the CTEs of a subquery to their end? */
 extern bool bifang_ctes_may_fail(const BifangLevel *level, Query *subquery);
 /*

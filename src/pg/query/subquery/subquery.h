@@ -49,6 +49,8 @@ extern bool bifang_may_fail(Node *node, void *context);
  * can? Users guard such expressions with conditions, but not a sum that might overflow.
  */
 extern bool bifang_wants_guard(Node *node, void *context);
+/* Can the expression fail other than by an overflow? */
+extern bool bifang_fails_within_range(Node *node, void *context);
 /* Does the expression convert a parameter or a constant, or divide by one, which can fail for all
  * rows? */
 extern bool bifang_fails_by_parameter(Node *node, void *context);

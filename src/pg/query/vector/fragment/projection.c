@@ -252,7 +252,7 @@ attempt_row(BfFallback *core, const BfLane *inputs, int32_t row, bool *passes, B
 
 	if (status != BF_ERR_VALUE)
 		return status;
-	bf_error_clear(err);
+	bifang_forget_deferred_error(err);
 	for (int32 i = 0; i <= a->failed; i++)
 		results[i] = (BfCell){.is_null = i < a->failed};
 	*passes = true;

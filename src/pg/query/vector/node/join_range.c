@@ -17,6 +17,7 @@
 #include "pg/server/built_in.h"
 #include "pg/server/host.h"
 #include "pg/server/lists.h"
+#include "pg/server/walkers.h"
 
 typedef struct Bound
 {
@@ -292,6 +293,42 @@ bifang_join_range_exprs(const List *conditions, int side)
 
 /* The choice ---------------------------------------------------------------------------------- */
 
+static bool
+is_range_or_network(const Node *e)
+{
+	return type_is_range(exprType(e)) || exprType(e) == INETOID || exprType(e) == CIDROID;
+}
+
+/* Making ranges and taking their ends counts as arithmetic. */
+static bool
+is_more_than_arithmetic(Node *e, void *context)
+{
+	const List *args = e != NULL && IsA(e, FuncExpr) ? ((FuncExpr *) e)->args : NIL;
+
+	if (e != NULL &&
+		(IsA(e, CaseExpr) || IsA(e, MinMaxExpr) || IsA(e, List) || IsA(e, RelabelType) ||
+		 (args != NIL && (is_range_or_network(e) || is_range_or_network(linitial(args))))))
+		return expression_tree_walker(e, is_more_than_arithmetic, context);
+	return bifang_fails_within_range(e, NULL);
+}
+
+/* An equality spares the conditions most rows, which a bound would not. So a bound beside one must
+ * be cheap, and fail only with errors that can be dropped. */
+static List *
+bounds_beside_keys(const List *bounds)
+{
+	List *cheap = NIL;
+
+	bifang_foreach (Bound, bound, bounds)
+	{
+		Node *operands = (Node *) list_make2(bound->operands[0], bound->operands[1]);
+
+		if (bifang_may_defer_errors(operands) && !is_more_than_arithmetic(operands, NULL))
+			cheap = lappend(cheap, bound);
+	}
+	return cheap;
+}
+
 /* Two bounds on the same expression make a narrow range. Next best are two on the same columns. */
 static int
 affinity(const Bound *a, const Bound *b)
@@ -402,6 +439,16 @@ build_bound(const BifangJoin *j, Bound *b, Computed *computed)
 	return (BfJoinBound){lanes[j->build], lanes[!j->build], b->strict, collation};
 }
 
+/* A join without an equality has one of constants. */
+static bool
+has_keys(const BifangJoin *j)
+{
+	bifang_foreach (const OpExpr, equality, j->equalities)
+		if (side_of(linitial(equality->args)) >= 0)
+			return true;
+	return false;
+}
+
 const BfJoinRange *
 bifang_join_range(const BifangJoin *j)
 {
@@ -410,6 +457,8 @@ bifang_join_range(const BifangJoin *j)
 	const List *bounds = bounds_of(j->conditions);
 	BfJoinRange *range;
 
+	if (has_keys(j))
+		bounds = bounds_beside_keys(bounds);
 	if (bounds == NIL)
 		return NULL;
 	choose_bounds(bounds, chosen);
