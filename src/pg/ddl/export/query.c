@@ -198,12 +198,16 @@ bifang_plan_run(PlannedStmt *plan, const char *text, DestReceiver *dest, ParamLi
 	return rows;
 }
 
+/* The snapshot is taken after the plan's locks, so it sees a table that was rewritten meanwhile. */
 void
 bifang_query_run(const BifangQuery *query, DestReceiver *dest)
 {
+	const CachedPlanSource *source = linitial(SPI_plan_get_plan_sources(query->plan));
 	CachedPlan *plan = SPI_plan_get_cached_plan(query->plan);
 
-	(void) bifang_plan_run(linitial_node(PlannedStmt, plan->stmt_list), query->text, dest, NULL,
-						   NULL);
+	PushActiveSnapshot(GetTransactionSnapshot());
+	(void) bifang_plan_run(linitial_node(PlannedStmt, plan->stmt_list), source->query_string, dest,
+						   NULL, NULL);
+	PopActiveSnapshot();
 	ReleaseCachedPlan(plan, NULL);
 }

@@ -86,4 +86,12 @@ like(sql("COPY (SELECT CASE WHEN id = 7000 THEN 'infinity' ELSE ts END FROM lake
 	'... and refuses what Parquet cannot hold');
 ok(!-e "$dir/no", '... without leaving a file');
 
+sql('CREATE TABLE rewritten AS SELECT generate_series(1, 3) a');
+sql('BEGIN; ALTER TABLE rewritten ALTER a TYPE bigint');
+my $export = start_script($node, "SELECT bifang.export_parquet('TABLE rewritten', '$dir/out', true)");
+$node->poll_query_until('postgres', 'SELECT count(*) = 1 FROM pg_locks WHERE NOT granted') or die "it does not wait\n";
+sql('COMMIT');
+finish_script($export);
+is(sql("TRUNCATE rewritten; COPY rewritten FROM '$dir/out' (FORMAT parquet); SELECT sum(a) FROM rewritten"), 6, 'an export that has waited for a rewrite has the rows');
+
 done_testing();
