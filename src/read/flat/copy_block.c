@@ -241,8 +241,7 @@ make_room(const BfCopyFormat *f, BfCopyBlock *b, BfError *err)
 		*v = (BfVector){f->fields[i].type, bf_type_storage(f->fields[i].type), BF_VEC_FLAT};
 		BF_NEW_RAW(b->arena, b->columns[i].states, n, err);
 		if (v->type.kind != BF_KIND_NULL)
-			BF_TRY_PTR(b->arena, v->data.raw,
-					   bf_arena_alloc_array(b->arena, n, bf_storage_size(v->storage)), err);
+			BF_NEW(b->arena, v->data.u8, (size_t) n * bf_storage_size(v->storage), err);
 	}
 	return BF_OK;
 }

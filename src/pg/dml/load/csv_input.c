@@ -48,10 +48,11 @@ struct BifangCsvInput
 	int n_threads;
 	MemoryContextCallback stop;
 	Round rounds[2];
-	Round *used;	 /* its blocks are handed out */
-	Round *ahead;	 /* begins with the text behind those */
-	int n_given;	 /* of the used blocks */
-	bool is_stuck;	 /* a record was not taken */
+	Round *used;   /* its blocks are handed out */
+	Round *ahead;  /* begins with the text behind those */
+	int n_given;   /* of the used blocks */
+	bool is_stuck; /* a record was not taken */
+	bool has_begun;
 	bool has_paused; /* the client has sent nothing for a while */
 	BfView rest[2];	 /* what is left of both rounds, for bifang_csv_input_bytes */
 };
@@ -202,7 +203,9 @@ static bool
 next_round(BifangCsvInput *in)
 {
 	Round *r = in->ahead;
+	const bool is_first = !in->has_begun; /* its records may have arrived already */
 
+	in->has_begun = true;
 	parse_blocks(r, 0);
 	if (in->pool != NULL)
 		bf_work_wait(in->pool);
@@ -211,7 +214,7 @@ next_round(BifangCsvInput *in)
 	in->n_given = 0;
 	if (r->n_blocks > 0)
 		(void) read_ahead(in, false);
-	return r->n_blocks > 0 || read_ahead(in, true);
+	return r->n_blocks > 0 || read_ahead(in, !is_first);
 }
 
 /* ---- the caller's side ---- */
