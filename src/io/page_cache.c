@@ -25,6 +25,8 @@
 /* The index has a slot for so many bytes of the file. */
 #define SLOT_FILE_BYTES 8192
 #define BUCKETS_MIN 8192
+/* A shelf counts as read whenever its hits add up to this part of its bytes. */
+#define READ_PART 8
 
 #define MISS_BIT (UINT64_C(1) << 63)
 #define PLACE_BITS 30
@@ -34,14 +36,15 @@
 _Static_assert(ATOMIC_LLONG_LOCK_FREE == 2, "a lock would be one process's own");
 _Static_assert(BF_PAGE_CACHE_BYTES_MAX / UNIT <= INT64_C(1) << PLACE_BITS, "a place has its bits");
 
-/* The last three fields are under the lock. */
+/* The last three fields change only under the lock. */
 typedef struct Shelf
 {
-	_Atomic uint64_t state; /* generation (32 bits), pins (32) */
+	_Atomic uint64_t state;	   /* generation (32 bits), pins (32) */
+	_Atomic int64_t hit_bytes; /* since last_read */
 	_Atomic uint32_t last_read;
 	bool is_forgotten;
-	int64_t used;	 /* bytes of entries */
-	int64_t written; /* those, and the zeros behind them */
+	_Atomic int64_t used; /* bytes of entries */
+	int64_t written;	  /* those, and the zeros behind them */
 } Shelf;
 
 typedef struct Bucket
@@ -229,11 +232,19 @@ pin_shelf(BfPagePin *pin, uint64_t word)
 			atomic_fetch_add(&pin->cache->pins[number], 1);
 			pin->shelf = number;
 		}
-	if (!is_of_generation(word, state))
-		return false;
-	if (age(x, atomic_load(&shelf->last_read)) != 0)
-		atomic_store(&shelf->last_read, atomic_load(&x->now));
-	return true;
+	return is_of_generation(word, state);
+}
+
+/* A few hot pages must not keep a shelf of dead ones. */
+static void
+note_hit(BfPageIndex *x, int32_t number, int64_t bytes)
+{
+	Shelf *shelf = &x->shelves[number];
+
+	if (atomic_fetch_add(&shelf->hit_bytes, bytes) + bytes < atomic_load(&shelf->used) / READ_PART)
+		return;
+	atomic_store(&shelf->hit_bytes, 0);
+	atomic_store(&shelf->last_read, atomic_load(&x->now));
 }
 
 static const Entry *
@@ -329,6 +340,7 @@ bf_page_body(BfPagePin *pin)
 		}
 		atomic_store(verified, mark);
 	}
+	note_hit(pin->cache->index, pin->shelf, body_start(e) + parts[0].len + parts[1].len);
 	return (BfView){body, parts[0].len + parts[1].len};
 }
 
@@ -425,7 +437,8 @@ bf_page_cache_forget(BfPageCache *c, int64_t from)
 	if (!c->lock(c))
 		return false;
 	for (int32_t i = 0; i < BF_PAGE_SHELVES_MAX; i++)
-		if (i * shelf_bytes(x) >= from && x->shelves[i].written > 0 && !x->shelves[i].is_forgotten)
+		if (i * shelf_bytes(x) + x->shelves[i].written > from && x->shelves[i].written > 0 &&
+			!x->shelves[i].is_forgotten)
 			forget_shelf(&x->shelves[i]);
 	if (from == 0)
 		atomic_store(&x->end, 0);

@@ -9,8 +9,9 @@
  * take no lock. They pin the entry's shelf, and a pinned shelf is never overwritten.
  *
  * Admission. A page comes in when a second scan has missed it, so a single scan writes nothing. A
- * full cache gives up a whole shelf, and only one that nobody has read since the page's earlier
- * miss. So a repeated scan of more than fits keeps a part, and leaves alone what others use.
+ * full cache gives up a whole shelf, and only one that has hardly been read since the page's
+ * earlier miss. So a repeated scan of more than fits keeps a part, and leaves alone what others
+ * use.
  *
  * Damage. An entry that fails its checksum is a miss. The head is verified at each look-up, and the
  * body when a process first reads it.
@@ -89,7 +90,7 @@ extern void bf_page_offer(const BfPageAccess *access, const BfStashKey *key, BfP
 
 /* The size below which the file lacks entries. */
 extern int64_t bf_page_cache_end(const BfPageCache *c);
-/* Makes misses of the entries in all shelves that begin at `from` or later. False: it is busy. */
+/* Makes misses of the entries in all shelves that reach beyond `from`. False: it is busy. */
 extern bool bf_page_cache_forget(BfPageCache *c, int64_t from);
 /* Gives the room of forgotten entries back to the disk. False: some are left, such as pinned ones.
  */

@@ -48,12 +48,16 @@ bfi_column_decode(BfiColumn *c, int32_t n, void *out, BfError *err)
 	return bfi_convert(c->leaf, c->shared->native, n, out, c->values.at, err);
 }
 
+/* Which pages can pick depends on the cache, so picking must not hide a value that fails. */
 bool
 bfi_column_can_pick(const BfiColumn *c)
 {
 	const size_t size = bf_storage_size(c->leaf->storage);
 
-	return c->values.methods->pick != NULL && (size == 4 || size == 8) &&
+	return c->values.methods->pick != NULL &&
+		   (c->leaf->convert == BFI_CONVERT_NONE || c->leaf->convert == BFI_CONVERT_I32_I64 ||
+			bfi_column_is_of_dictionary(c)) &&
+		   (size == 4 || size == 8) &&
 		   ((BFI_FITS_INTEGERS | BFI_FITS_FLOATS) >> c->leaf->physical & 1) != 0;
 }
 

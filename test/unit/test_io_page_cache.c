@@ -131,6 +131,21 @@ TEST(page_cache_outlasts_large_scans)
 	EXPECT_EQ(scan(f, 0, SHELF_PAGES), SHELF_PAGES);
 }
 
+TEST(page_cache_gives_up_dead_pages_beside_hot_ones)
+{
+	TestPageFile *f = test_page_file(2);
+	int32_t hits = 0;
+
+	fill(f, 0, 2 * SHELF_PAGES);
+	for (int round = 0; round < 4; round++)
+	{
+		(void) scan(f, 0, 1);
+		(void) scan(f, SHELF_PAGES, 1);
+		hits = scan(f, 1000, SHELF_PAGES / 2);
+	}
+	EXPECT_EQ(hits, SHELF_PAGES / 2);
+}
+
 TEST(page_cache_keeps_to_its_limit)
 {
 	TestPageFile *f = test_page_file(4);

@@ -8,6 +8,7 @@
 
 #include <fcntl.h>
 #include <pthread.h>
+#include <stdatomic.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
@@ -47,15 +48,21 @@ static struct
 
 /* ---- callbacks ---- */
 
+/* A writer that has stalled once is not waited for again. */
 static bool
 take_lock(BfPageCache *c)
 {
+	static atomic_bool is_stalled;
 	struct timespec until;
+	bool is_taken;
 
 	clock_gettime(CLOCK_REALTIME, &until);
-	until.tv_sec += (until.tv_nsec + LOCK_WAIT_NS) / NS_PER_S;
-	until.tv_nsec = (until.tv_nsec + LOCK_WAIT_NS) % NS_PER_S;
-	return pthread_mutex_timedlock(file.shared, &until) == 0;
+	until.tv_nsec += atomic_load(&is_stalled) ? 0 : LOCK_WAIT_NS;
+	until.tv_sec += until.tv_nsec / NS_PER_S;
+	until.tv_nsec %= NS_PER_S;
+	is_taken = pthread_mutex_timedlock(file.shared, &until) == 0;
+	atomic_store(&is_stalled, !is_taken);
+	return is_taken;
 }
 
 static void
@@ -196,8 +203,9 @@ trim(int64 limit)
 		return 0;
 	taken = (int64) st.st_blocks * 512;
 	limit = Min(limit, ((int64) disk.f_bavail * (int64) disk.f_frsize + taken) / DISK_PART);
-	/* Reading behind the end of a file that somebody has cut would be a signal. */
-	if (st.st_size < end || !bifang_disk_has_room(file.descriptor))
+	/* Reading behind the end of a file that somebody has cut would be a signal. Whoever has deleted
+	 * it wants its room. */
+	if (st.st_size < end || st.st_nlink == 0 || !bifang_disk_has_room(file.descriptor))
 		limit = 0;
 	if ((taken > limit + EXTENT_BYTES || (limit == 0 && end > 0)) &&
 		bf_page_cache_forget(&file.cache, limit))

@@ -89,6 +89,9 @@ $node->append_conf('postgresql.conf', 'bifang.shared_page_cache = 3MB');
 crash($node);
 is(sql("$query;" x 3), join("\n", ($answer) x 3), 'after a crash, a small cache gives the same answers');
 is(pages($query) . megabytes(), 'cached decompressed3', 'and keeps a part');
+$node->append_conf('postgresql.conf', 'bifang.shared_page_cache = 512kB');
+$node->reload;
+ok($node->poll_query_until('postgres', $is_empty), 'a lower limit holds too');
 $node->stop;
 ok(!-e $file, 'a shutdown removes the file');
 
