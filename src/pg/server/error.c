@@ -147,11 +147,13 @@ forget_errors(void *arg)
 	at_end.func = NULL;
 }
 
-/* Moves the error that was caught into the transaction's memory. */
+/* Moves the error that was caught into the transaction's memory. It gets a context of its own,
+ * because FreeErrorData leaves some of its texts. */
 static ErrorData *
 take_error(void)
 {
-	MemoryContext old = MemoryContextSwitchTo(TopTransactionContext);
+	MemoryContext old = MemoryContextSwitchTo(
+		AllocSetContextCreate(TopTransactionContext, "bifang error", ALLOCSET_SMALL_SIZES));
 	ErrorData *error = CopyErrorData();
 
 	FlushErrorState();
@@ -196,7 +198,7 @@ bifang_forget_deferred_error(BfError *err)
 {
 	if (err->sys_errno == EDOM && err->offset >= 0 && err->offset == list_length(deferred) - 1)
 	{
-		FreeErrorData(llast(deferred));
+		MemoryContextDelete(GetMemoryChunkContext(llast(deferred)));
 		deferred = list_delete_last(deferred);
 	}
 	bf_error_clear(err);
