@@ -45,11 +45,15 @@ bfi_cached_init(BfArena *a, BfiColumn *c, BfError *err)
 }
 
 static BfStashKey
+key_in_file(const BfParquetFile *f, int32_t rg, int32_t leaf, int64_t at)
+{
+	return (BfStashKey){f->identity, {at, f->is_of_members ? -1 : rg, leaf, f->limits.verify_crc}};
+}
+
+static BfStashKey
 key_of(const BfiColumn *c, int64_t at)
 {
-	return (BfStashKey){
-		c->file->identity,
-		{at, c->file->is_of_members ? -1 : c->chunk.rg, c->leaf_index, c->file->limits.verify_crc}};
+	return key_in_file(c->file, c->chunk.rg, c->leaf_index, at);
 }
 
 static bool
@@ -184,4 +188,32 @@ bfi_cached_offset_index(BfiColumn *c, BfError *err)
 	if (is_cached && c->chunk.index != NULL)
 		offer_index(c, &key);
 	return BF_OK;
+}
+
+/* ---- what need not be fetched ---- */
+
+int64_t
+bfi_cached_bytes(const BfiLeaves *l, int32_t rg, int32_t leaf, int64_t at, int64_t bytes_max)
+{
+	int64_t bytes = 0;
+
+	while (l->pin != NULL && bytes < bytes_max)
+	{
+		const BfStashKey key = key_in_file(l->file, rg, leaf, at + bytes);
+		BfiCachedHead head;
+
+		if (!bf_page_find(l->pin, &key, &head, sizeof head))
+			break;
+		bytes += (int64_t) head.header_bytes + head.header.compressed_bytes;
+	}
+	return bytes;
+}
+
+bool
+bfi_cached_has_index(const BfiLeaves *l, int32_t rg, int32_t leaf, int64_t chunk_start)
+{
+	const BfStashKey key = key_in_file(l->file, rg, leaf, -chunk_start);
+	int32_t n;
+
+	return l->pin != NULL && bf_page_find(l->pin, &key, &n, sizeof n);
 }

@@ -284,6 +284,7 @@ typedef struct BfiLeaves
 	const BfParquetFile *file;
 	int32_t *leaves;
 	int32_t n;
+	BfPagePin *pin; /* for looking into the page cache; may be NULL */
 } BfiLeaves;
 
 extern int64_t bfi_chunks_bytes(const BfiLeaves *l, int32_t rg);
@@ -632,6 +633,11 @@ extern void bfi_cached_fetch(BfiColumn *c);
 /* Offers the page at c->page.at to the cache: its levels, and its values section. */
 extern void bfi_cached_offer(const BfiColumn *c, const BfiPageHeader *h, size_t header_bytes,
 							 BfView levels, BfView values);
+/* Returns the bytes of the chunk's pages from `at` on that the cache has without a gap, up to about
+ * `bytes_max`. */
+extern int64_t
+bfi_cached_bytes(const BfiLeaves *l, int32_t rg, int32_t leaf, int64_t at, int64_t bytes_max);
+extern bool bfi_cached_has_index(const BfiLeaves *l, int32_t rg, int32_t leaf, int64_t chunk_start);
 /* Sets c->chunk.index as bfi_offset_index does, from the cache if possible. */
 extern BfStatus bfi_cached_offset_index(BfiColumn *c, BfError *err) BF_MUST_CHECK;
 

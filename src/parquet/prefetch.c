@@ -1,6 +1,7 @@
 /*
  * Prefetches the bytes of a remote file that a scan is about to read. Prefetching never changes the
- * result. If a range cannot be determined, the reader fetches it later or reports the error.
+ * result. If a range cannot be determined, the reader fetches it later or reports the error. What
+ * the page cache has is left out, because the scan would never take it.
  */
 #include "parquet/internal.h"
 
@@ -54,6 +55,16 @@ find_chunk(const BfParquetFile *f, int32_t rg, int32_t leaf, BfiColumnChunk *chu
 	return true;
 }
 
+/* Cuts the cached pages off the beginning of a range. False: nothing is left. */
+static bool
+cut_cached(const BfiLeaves *l, int32_t rg, int32_t leaf, BfStoreRange *pages)
+{
+	const int64_t cached = bfi_cached_bytes(l, rg, leaf, pages->pos, pages->len);
+
+	*pages = (BfStoreRange){pages->pos + cached, pages->len - cached};
+	return cached == 0 || pages->len > 0;
+}
+
 bool
 bf_parquet_is_remote(const BfParquetFile *f)
 {
@@ -89,7 +100,8 @@ bfi_announce_chunks(const BfiLeaves *l, int32_t rg)
 			BfStoreRange all;
 			int64_t slice;
 
-			if (!find_chunk(l->file, rg, l->leaves[i], &chunk, &all))
+			if (!find_chunk(l->file, rg, l->leaves[i], &chunk, &all) ||
+				!cut_cached(l, rg, l->leaves[i], &all))
 				continue;
 			slice = all.len / rounds;
 			add(&r, all.pos + k * slice,
@@ -98,13 +110,29 @@ bfi_announce_chunks(const BfiLeaves *l, int32_t rg)
 	(void) flush(&r);
 }
 
+typedef struct Chunk
+{
+	const BfiLeaves *of;
+	int32_t rg;
+	int32_t leaf;
+	BfStoreRange bytes;
+} Chunk;
+
 static void
-add_pages(Ranges *r, const BfiOffsetIndex *index, BfStoreRange chunk, const BfRangeSet *rows)
+add_uncached(Ranges *r, const Chunk *c, BfStoreRange pages, int64_t slack)
+{
+	if (cut_cached(c->of, c->rg, c->leaf, &pages))
+		add(r, pages.pos, pages.len + slack);
+}
+
+static void
+add_pages(Ranges *r, const BfiOffsetIndex *index, const Chunk *c, const BfRangeSet *rows)
 {
 	int32_t done = -1;
 
 	/* The dictionary. */
-	add(r, chunk.pos, index->pages[0].offset - chunk.pos + HEADER_SLACK);
+	add_uncached(r, c, (BfStoreRange){c->bytes.pos, index->pages[0].offset - c->bytes.pos},
+				 HEADER_SLACK);
 	for (int32_t i = 0; i < rows->n; i++)
 	{
 		int32_t first = bfi_offset_index_find(index, rows->ranges[i].first);
@@ -113,9 +141,11 @@ add_pages(Ranges *r, const BfiOffsetIndex *index, BfStoreRange chunk, const BfRa
 		first = first > done ? first : done + 1;
 		if (first > last)
 			continue;
-		add(r, index->pages[first].offset,
-			index->pages[last].offset + index->pages[last].bytes - index->pages[first].offset +
-				HEADER_SLACK);
+		add_uncached(r, c,
+					 (BfStoreRange){index->pages[first].offset, index->pages[last].offset +
+																	index->pages[last].bytes -
+																	index->pages[first].offset},
+					 HEADER_SLACK);
 		done = last;
 	}
 }
@@ -128,17 +158,17 @@ bfi_announce_pages(const BfiLeaves *l, BfArena *scratch, int32_t rg, const BfRan
 
 	for (int32_t i = 0; i < l->n; i++)
 	{
+		Chunk c = {.of = l, .rg = rg, .leaf = l->leaves[i]};
 		BfiOffsetIndex *index;
 		BfiColumnChunk chunk;
-		BfStoreRange all;
 
-		if (!find_chunk(l->file, rg, l->leaves[i], &chunk, &all))
+		if (!find_chunk(l->file, rg, c.leaf, &chunk, &c.bytes))
 			continue;
 		BF_TRY(bfi_offset_index(l->file, scratch, rg, &chunk, &index, err));
 		if (index != NULL)
-			add_pages(&r, index, all, rows);
+			add_pages(&r, index, &c, rows);
 		else
-			add(&r, all.pos, all.len + BFI_CHUNK_END_SLACK);
+			add_uncached(&r, &c, c.bytes, BFI_CHUNK_END_SLACK);
 	}
 	(void) flush(&r);
 	return BF_OK;
@@ -155,7 +185,8 @@ bfi_announce_offset_indexes(const BfiLeaves *l, int32_t rg)
 		BfStoreRange all;
 
 		if (find_chunk(l->file, rg, l->leaves[i], &chunk, &all) &&
-			(chunk.seen & BFI_CC_OFFSET_INDEX) != 0)
+			(chunk.seen & BFI_CC_OFFSET_INDEX) != 0 &&
+			!bfi_cached_has_index(l, rg, l->leaves[i], all.pos))
 			add(&r, chunk.offset_index_offset, chunk.offset_index_bytes);
 	}
 	(void) flush(&r);

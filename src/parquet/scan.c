@@ -116,6 +116,8 @@ find_leaves(BfArena *a, BfParquetScan *s, BfError *err)
 	for (int32_t i = 0; i < s->n_columns; i++)
 		n += s->columns[i].nested != NULL ? f->tree.n_leaves : 1;
 	BF_NEW_RAW(a, s->remote.leaves, n, err);
+	if (f->pages.cache != NULL)
+		BF_TRY(bf_page_pin_new(a, f->pages.cache, &s->remote.pin, err));
 	list_leaves(s);
 	return BF_OK;
 }

@@ -242,7 +242,7 @@ add_announced(BfiLeaves *all, const BfiVariantLeaf *l)
 int64_t
 bfi_variant_members_prefetch(const BfiVariantMembers *m, const bool *wanted)
 {
-	BfiLeaves all = {m->shared.file, m->announced, 0};
+	BfiLeaves all = {.file = m->shared.file, .leaves = m->announced};
 
 	for (int32_t i = 0; i < m->n_parts; i++)
 	{

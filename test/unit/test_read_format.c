@@ -156,7 +156,8 @@ TEST(format_prefetch_skips_nested_and_missing_columns)
 	const BfOpenFile file = {.format = &format, .schema = &schema};
 	int64_t bytes;
 
-	REQUIRE_OK(bf_file_prefetch_columns(test_arena(), &file, names, 3, &bytes, &test_err));
+	REQUIRE_OK(bf_file_prefetch_columns(test_arena(), &file, (BfFileRead){0}, names, 3, &bytes,
+										&test_err));
 	EXPECT_EQ(bytes, 1);
 }
 

@@ -149,8 +149,8 @@ bf_file_same_types(const BfField *a, const BfField *b, int32_t n)
 }
 
 BfStatus
-bf_file_prefetch_columns(BfArena *a, const BfOpenFile *f, const char *const *names, int32_t n,
-						 int64_t *bytes, BfError *err)
+bf_file_prefetch_columns(BfArena *a, const BfOpenFile *f, BfFileRead read, const char *const *names,
+						 int32_t n, int64_t *bytes, BfError *err)
 {
 	BfProjection projection = {.schema = f->schema};
 	int32_t *fields;
@@ -164,6 +164,6 @@ bf_file_prefetch_columns(BfArena *a, const BfOpenFile *f, const char *const *nam
 		if (field >= 0 && f->schema->fields[field].n_children == 0)
 			fields[projection.n_fields++] = field;
 	}
-	return f->format->row_groups->prefetch(a, f, &(BfFileRead){.projection = &projection}, bytes,
-										   err);
+	read.projection = &projection;
+	return f->format->row_groups->prefetch(a, f, &read, bytes, err);
 }

@@ -55,8 +55,9 @@ extern const BfHiveKey *bf_file_key_for(BfHiveKeys keys, const BfFileColumn *c, 
 /* True if two lists of n fields have the same types at every depth. */
 extern bool bf_file_same_types(const BfField *a, const BfField *b, int32_t n);
 /* Starts to fetch the columns with these names, but no nested ones, and sets *bytes to their size.
- * The file's format has row groups. */
-extern BfStatus bf_file_prefetch_columns(BfArena *a, const BfOpenFile *f, const char *const *names,
-										 int32_t n, int64_t *bytes, BfError *err) BF_MUST_CHECK;
+ * The file's format has row groups. `read` needs no projection. */
+extern BfStatus
+bf_file_prefetch_columns(BfArena *a, const BfOpenFile *f, BfFileRead read, const char *const *names,
+						 int32_t n, int64_t *bytes, BfError *err) BF_MUST_CHECK;
 
 #endif

@@ -27,7 +27,7 @@
 #define EXTENT_BYTES (INT64_C(2) << 20) /* a huge page */
 #define DISK_PART 4
 #define MEMORY_PART 2
-#define LOCK_WAIT_NS 50000000
+#define LOCK_WAIT_NS 500000000
 #define NS_PER_S 1000000000
 #define PARTS_MAX 8
 /* The lock stands before the index. */

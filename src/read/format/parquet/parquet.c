@@ -236,6 +236,8 @@ prefetch(BfArena *a, const BfOpenFile *f, const BfFileRead *r, int64_t *bytes, B
 {
 	const BfRowFilter filter = r->filter != NULL ? *r->filter : (BfRowFilter){0};
 
+	bf_parquet_verify_checksums(f->own, r->verify_checksums);
+	bf_parquet_cache_pages(f->own, r->pages);
 	return bf_exec_parquet_announce(a, f->own, r->projection, r->constants, &filter, bytes, err);
 }
 

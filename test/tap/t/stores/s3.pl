@@ -11,7 +11,7 @@ use Peer;
 use StorePeer qw(start_store store_script store_requests);
 
 my $node = new_lake('s3', fsync => 'off', 'bifang.store_repeat_delay' => 0, 'bifang.store_cache' => '8MB',
-	'bifang.aggregate_cache' => 0);
+	'bifang.aggregate_cache' => 0, 'bifang.page_cache' => 'off');
 my $url = start_store();
 my $cache = $node->data_dir . '/pgsql_tmp.bifang_store_cache';
 my $query = 'SELECT count(*), sum(i), max(s) FROM %s WHERE i %% 3 = 1';
@@ -44,6 +44,11 @@ like(sql('EXPLAIN (ANALYZE, COSTS OFF) ' . sprintf $query, 's'), qr/Store: cache
 cmp_ok(requests_of('SET bifang.enable_store_cache = off;'), '>', 0, 'the cache can be switched off');
 cmp_ok(requests_of('SET bifang.enable_store_cache = off; SET bifang.store_prefetch = 0;'), '>', 0, 'and so can prefetching');
 
+my $from_pages = 'SET bifang.enable_store_cache = off; SET bifang.page_cache = on;';
+my $again = sprintf "$query \\g /dev/null\n", 's';
+requests_of($from_pages . $again);
+is(requests_of($from_pages . $again x 2), requests_of($from_pages), 'what the page cache has is not fetched');
+
 sub overwrite_cache
 {
 	open my $file, '+<', $cache or die "$cache: $!\n";
@@ -74,7 +79,7 @@ requests_of();
 
 sql(q{CREATE ROLE guest; GRANT SELECT ON s TO guest;
 	CREATE USER MAPPING FOR guest SERVER s3 OPTIONS (s3_access_key_id 'key', s3_secret_access_key 'guessed-secret', s3_session_token 'guest-token')});
-like(failure(sprintf "$query; SET ROLE guest; $query", 's', 's'), qr/403 \(SignatureDoesNotMatch\)/, 'no cache serves a role that the store refuses');
+like(failure(sprintf "SET bifang.page_cache = on; $query; $query; $query; SET ROLE guest; $query", ('s') x 4), qr/403 \(SignatureDoesNotMatch\)/, 'no cache serves a role that the store refuses');
 store_script('on 1 ^GET echo');
 like(failure(sprintf "SET ROLE guest; $query", 's'), qr/status 403 \(AccessDenied\)\n/, 'a message that quotes credentials is left out');
 unlike(slurp_file($node->logfile) =~ s/^.*CREATE USER MAPPING.*$//mgr, qr/guessed-secret|guest-token|Signature=/, 'the log has no secret');

@@ -153,10 +153,11 @@ BfStatus
 bifang_files_announce_unit(BifangScan *s, BfArena *a, const BfScanUnit *u, int64 *bytes,
 						   BfError *err)
 {
+	const BfFileRead read = {.verify_checksums = s->options.verify_checksums, .pages = s->pages};
 	BfOpenFile *file;
 
 	if (s->pred.push != NULL || s->pred.keys != NIL)
 		return BF_OK;
 	BF_TRY(bifang_unit_open(s->work, a, u, NULL, &file, err));
-	return bf_file_prefetch_columns(a, file, s->cols.names, s->cols.n_vectors, bytes, err);
+	return bf_file_prefetch_columns(a, file, read, s->cols.names, s->cols.n_vectors, bytes, err);
 }

@@ -277,7 +277,11 @@ bifang_lake_announce_unit(BifangScan *s, BfArena *a, const BfScanUnit *u, int64 
 		.schema = s->cols.schema, .fields = s->cols.numbers, .n_fields = s->cols.n_vectors};
 	BfOpenFile *file;
 	BfRowFilter filter = {.prune = s->pred.prune};
-	const BfFileRead read = {.projection = &projection, .constants = &constants, .filter = &filter};
+	const BfFileRead read = {.projection = &projection,
+							 .constants = &constants,
+							 .filter = &filter,
+							 .verify_checksums = s->options.verify_checksums,
+							 .pages = s->pages};
 
 	if (bf_file_format_of(f)->row_groups == NULL || has_chosen_rows(u) || u->n_groups > 0)
 		return BF_OK;
