@@ -31,6 +31,7 @@ if [ "${BI:-}" = peers ]; then
 fi
 
 servers=(test/tools/server.sh)
+[ "${BI:-}" = peers ] || RELEASE=
 if [ -n "${RELEASE:-}" ]; then
 	release=$RUN/releases/$RELEASE-optimized
 	if [ ! -e "$release/built" ]; then
@@ -43,9 +44,11 @@ fi
 
 [ -n "${KEEP:-}" ] || trap 'for server in "${servers[@]}"; do "$server" drop bi; done' EXIT
 for server in "${servers[@]}"; do
-	# A release has another setting of that name.
+	# The others compare engines that decompress the same files.
 	settings=()
-	[ "$server" != "${servers[0]}" ] || settings=(bifang.page_cache=on)
+	case $server:${BI:-} in
+		"${servers[0]}":peers | "${servers[0]}":ranges | "${servers[0]}":transfers) settings=(bifang.page_cache=on) ;;
+	esac
 	if [ -z "${KEEP:-}" ]; then
 		"$server" start bi fresh jit=on "${settings[@]}" || exit 1
 	elif ! "$server" status bi >/dev/null; then

@@ -16,6 +16,7 @@ import sys
 TABLES = {
     "scans": ("scans", 0, None),
     "bi": ("bi", -1, ["Workload", "Against", None, "Mean, worst"]),
+    "bi_peers": ("bi_peers", -1, ["Workload", "Against", "Mean, worst"]),
     "bi_growth": ("bi_growth", -1, ["Workload", "Settings", "Growth: mean, worst", "Relative to DuckDB's", "MB before", "MB after"]),
     "bi_ways": ("bi_ways", -1, ["Workload", "Aggregate cache", "Typed, ms", "Cursor", "Prepared", "Sorted view"]),
     "tiers": ("tiers", 0, ["Query", "Heap", "Live", "Offload", "Offload, zstd", "Parquet"]),
@@ -26,6 +27,7 @@ TABLES = {
 # The workloads of the table "bi" that run on files of DuckDB, and the chart's words for them.
 CHART_WORKLOADS = {"tpch": "TPC-H", "tpcds": "TPC-DS", "web": "Web analytics", "star": "Star schema", "star-heap": "Star, heap dimensions",
                    "shop": "Joins of many tables", "analyst": "Analysts' queries", "series": "Time series", "dashboard": "Dashboard", "scans": "Scans"}
+CHART_PEERS = ("DuckDB", "ClickHouse", "Hyper")
 
 
 def tables_in(text):
@@ -68,27 +70,40 @@ def fill(text, directory, names):
     return re.sub(r"(?s)(<!-- measured (\w+) -->\n).*?(<!-- /measured -->)", block, text)
 
 
+def measured_rows(text, name):
+    _, *rows = tables_in(text.split(f"<!-- measured {name} -->")[1])[0]
+    return rows
+
+
+def chart_sections(text):
+    """Each heading with its bars: a label, the peer, and the mean and the worst ratio."""
+    on_files = {row[0]: row[1:] for row in measured_rows(text, "bi")}
+    if not set(CHART_WORKLOADS) <= set(on_files):
+        sys.exit("the chart needs a whole run of make bench-bi")
+    loaded = [(CHART_WORKLOADS[workload.removesuffix("/lake")], peer, figures)
+              for workload, peer, figures in measured_rows(text, "bi_peers") if peer in CHART_PEERS]
+    return {"Repeated queries, beside peers that have the rows in their own storage": loaded,
+            "Queries without the page cache, beside the faster peer on the same Parquet files":
+                [(label, *on_files[workload]) for workload, label in CHART_WORKLOADS.items()]}
+
+
 def chart(text):
     """It has its own background, so that it reads the same on light and dark pages."""
-    _, *rows = tables_in(text.split("<!-- measured bi -->")[1])[0]
-    measured = {row[0]: row[1:] for row in rows}
-    if not set(CHART_WORKLOADS) <= set(measured):
-        sys.exit("the chart needs a whole run of make bench-bi")
     left, peer_width = 180, 300
     parts = ['<text x="16" y="28" font-size="16" font-weight="bold">Time of bifang_fdw on whole workloads, relative to a peer (shorter is better)</text>',
-             f'<g font-weight="bold"><text x="{left}" y="56">Mean; the peer takes 1</text><text x="500" y="56">Worst query</text>'
-             '<text x="610" y="56">Peer</text></g>']
-    y = 52
-    for workload, label in CHART_WORKLOADS.items():
-        peers, figures = measured[workload]
-        mean, worst = figures.split(", ")
-        width = round(peer_width * float(mean))
-        y += 24
-        parts.append(f'<text x="16" y="{y + 5}">{label}</text><path d="M{left} {y}h{peer_width}" stroke="#dde1e6"/>'
-                     f'<path d="M{left} {y}h{width}" stroke="#1f6fd0"/><text x="{left + width - 5}" y="{y + 5}" text-anchor="end" fill="#fff">{mean}</text>'
-                     f'<text x="500" y="{y + 5}">{worst}</text><text x="610" y="{y + 5}">{peers.replace("chdb", "ClickHouse")}</text>')
-    parts.append(f'<text x="16" y="{y + 34}" font-size="12">Same Parquet files, two cores, geometric means. Of two peers, the faster counts. '
-                 'The code was tuned on these queries.</text>')
+             f'<text x="{left}" y="56">Mean; the peer takes 1</text><text x="500" y="56">Worst query</text><text x="610" y="56">Peer</text>']
+    y = 48
+    for heading, bars in chart_sections(text).items():
+        y += 32
+        parts.append(f'<text x="16" y="{y + 5}" font-weight="bold">{heading}</text>')
+        for label, peers, figures in bars:
+            mean, worst = figures.split(", ")
+            width = round(peer_width * float(mean))
+            y += 24
+            parts.append(f'<text x="16" y="{y + 5}">{label}</text><path d="M{left} {y}h{peer_width}" stroke="#dde1e6"/>'
+                         f'<path d="M{left} {y}h{width}" stroke="#1f6fd0"/><text x="{left + width - 5}" y="{y + 5}" text-anchor="end" fill="#fff">{mean}</text>'
+                         f'<text x="500" y="{y + 5}">{worst}</text><text x="610" y="{y + 5}">{peers.replace("chdb", "ClickHouse")}</text>')
+    parts.append(f'<text x="16" y="{y + 34}" font-size="12">Two cores, geometric means, no caches of results. The code was tuned on these queries.</text>')
     return (f'<svg xmlns="http://www.w3.org/2000/svg" width="760" height="{y + 48}" viewBox="0 0 760 {y + 48}" font-family="sans-serif" '
             'font-size="13" fill="#1f2328" stroke-width="17">\n<rect width="100%" height="100%" rx="8" fill="#fff"/>\n' + "\n".join(parts) + "\n</svg>\n")
 
