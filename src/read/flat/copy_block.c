@@ -27,7 +27,7 @@ count_bytes(BfView text, uint8_t byte)
 		uint8_t some = 0;
 
 		for (const uint8_t *p = text.ptr + at; p < text.ptr + at + 128; p++)
-			some += *p == byte;
+			some = (uint8_t) (some + (*p == byte));
 		n += some;
 	}
 	for (; at < text.len; at++)
@@ -238,7 +238,9 @@ make_room(const BfCopyFormat *f, BfCopyBlock *b, BfError *err)
 	{
 		BfVector *v = &b->columns[i].values;
 
-		*v = (BfVector){f->fields[i].type, bf_type_storage(f->fields[i].type), BF_VEC_FLAT};
+		*v = (BfVector){.type = f->fields[i].type,
+						.storage = bf_type_storage(f->fields[i].type),
+						.capacity = (int32_t) n};
 		BF_NEW_RAW(b->arena, b->columns[i].states, n, err);
 		if (v->type.kind != BF_KIND_NULL)
 			BF_NEW(b->arena, v->data.u8, (size_t) n * bf_storage_size(v->storage), err);

@@ -169,8 +169,8 @@ bfi_csv_split(const BfiDialect *d, const BfiTextInput *in, BfiRecord *r)
 	BF_ASSERT(r->start < in->end);
 	if (d->strict)
 		return split((BfiDialect){d->delimiter, d->quote, d->escape, .strict = true}, in, false, r);
-	return split((BfiDialect){d->delimiter, d->quote, d->escape, d->padded, d->comment}, in, false,
-				 r);
+	return split((BfiDialect){d->delimiter, d->quote, d->escape, d->padded, d->comment, false}, in,
+				 false, r);
 }
 
 BfiCut
