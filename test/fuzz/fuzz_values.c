@@ -43,7 +43,7 @@ read_as(BfField member, const char *path, const uint8_t *data, size_t size)
 						.reason_field = 1,
 						.members = members};
 	BfProjection wanted = {&spec.schema, asked, 2, false}, below;
-	BfReader log = {next, name};
+	BfReader log = {.next = next, .name = name};
 	BfValueDecoder *d;
 	int64_t bad = 0;
 	BfError err;
@@ -97,7 +97,7 @@ read_as_change(BfField member, BfEnvelope envelope, const uint8_t *data, size_t 
 						.envelope = envelope,
 						.is_feed = true};
 	BfProjection wanted = {&spec.schema, asked, 2, false}, below;
-	BfReader log = {next, name};
+	BfReader log = {.next = next, .name = name};
 	BfValueDecoder *d;
 	BfReader *r;
 	const BfBatch *b;

@@ -16,7 +16,7 @@ my @local = (
 	qw(pg/server/host_ pg/server/embedded pg/server/file_mode.c pg/server/remove.c pg/server/syscalls.c), # the host
 	qw(log/kafka/ log/ledger/ read/readers/ledger_schema.c pg/table/ledger/log_cache.c pg/maintain/gc/guests.c), # live ledgers
 	qw(log/rocketmq/ log/pulsar/entry_log.c read/readers/broker/kafka_start.c pg/scan/source/kafka_dir/ pg/scan/source/rocketmq/), # brokers
-	qw(read/value/zone.c pg/scan/source/values.c pg/server/storage/cache_file.c), # time zones, schemas and the cache
+	qw(read/value/zone.c pg/scan/source/values.c pg/server/storage/cache_file.c pg/server/storage/page_file.c), # time zones, schemas and the caches
 	qw(pg/server/storage/local_cache.c pg/catalog/log/segment_cache.c), # the log's cache
 	qw(pg/dml/load/csv.c pg/dml/unload/csv.c), # the file of COPY, which pg/ddl/utility/staging.c has put in the place of a URI
 	qw(pg/server/net.c pg/server/threads.c pg/table/owner/node.c rest/program/files.c)); # certificates and the like

@@ -29,12 +29,12 @@ my @library = (
 	[qr/^(read|engine)$/, qr/^XXH3_128bits/],
 	[qr/^kernels$/, qr/^(_mm|__crc32c|__builtin_arm_crc32c|v\w+_[su]\d+$)/],
 	[qr/^base$/, qr/^(assert|strerror)$/],
-	[qr/^(base|avro|net|store|parquet|read|engine|scan)$/, qr/^atomic_/],
+	[qr/^(base|avro|net|store|io|parquet|read|engine|scan)$/, qr/^atomic_/],
 	# The libraries of net are loaded at first use: it knows the types of their functions, and calls none by name.
 	[qr/^net$/, qr/^(__typeof__|CURLcode)$/],
 	[qr/./, qr/^__has_/],
 	[qr/./, qr/^__builtin_(clz|ctz|clrsb|popcount)l*$/],
-	[qr/./, qr/^__builtin_(bswap\d+|(add|sub|mul)_overflow|expect|prefetch|memset|shufflevector|types_compatible_p)$/],
+	[qr/./, qr/^__builtin_(bswap\d+|(add|sub|mul)_overflow|expect|prefetch|memset|shufflevector|convertvector|types_compatible_p)$/],
 	[qr/^kernels$/, qr/^(__builtin_cpu_(init|supports)|getauxval)$/]);
 
 my %defined; # anywhere in the core: functions and macros that look like them

@@ -309,7 +309,7 @@ take_batch(Case *c, const BfBatch *b)
 static BfStatus
 read_all(BfArena *a, Case *c, BfError *err)
 {
-	Slices s = {.base = {slices_next, slices_name},
+	Slices s = {.base = {.next = slices_next, .name = slices_name},
 				.a = a,
 				.columns = c->model.columns,
 				.n_rows = c->model.n_rows,
