@@ -49,7 +49,7 @@ typedef struct Shelf
 
 typedef struct Bucket
 {
-	alignas(64) _Atomic uint64_t slots[BUCKET_SLOTS];
+	_Alignas(64) _Atomic uint64_t slots[BUCKET_SLOTS];
 } Bucket;
 
 struct BfPageIndex

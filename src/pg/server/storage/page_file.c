@@ -28,7 +28,7 @@
 #define DISK_PART 4
 #define MEMORY_PART 2
 #define LOCK_WAIT_NS 500000000
-#define NS_PER_S 1000000000
+#define SECOND_NS 1000000000
 #define PARTS_MAX 8
 /* The lock stands before the index. */
 #define LOCK_BYTES 128
@@ -58,8 +58,8 @@ take_lock(BfPageCache *c)
 
 	clock_gettime(CLOCK_REALTIME, &until);
 	until.tv_nsec += atomic_load(&is_stalled) ? 0 : LOCK_WAIT_NS;
-	until.tv_sec += until.tv_nsec / NS_PER_S;
-	until.tv_nsec %= NS_PER_S;
+	until.tv_sec += until.tv_nsec / SECOND_NS;
+	until.tv_nsec %= SECOND_NS;
 	is_taken = pthread_mutex_timedlock(file.shared, &until) == 0;
 	atomic_store(&is_stalled, !is_taken);
 	return is_taken;

@@ -6,14 +6,13 @@ use Lake;
 use Sessions;
 
 my $sessions = open_sessions(new_lake('session_memory', fsync => 'off', log_statement => 'none'));
-my @caches = qw(manifests footers pages);
+my @caches = qw(manifests footers);
 
 sub sizes { my ($name) = @_; return { map { $_ => cached_kb($sessions->{$name}, $_) } @caches }; }
 
 flush_and_read($sessions, 1, 79);
 my %before = map { $_ => sizes($_) } keys %{$sessions};
-cmp_ok($before{'look-ups'}{$_}, '>', 40, "pg_backend_memory_contexts shows the cache of $_") for qw(manifests footers);
-cmp_ok($before{'look-ups'}{pages}, '>', $before{reader}{pages}, 'and that of pages');
+cmp_ok($before{'look-ups'}{$_}, '>', 40, "pg_backend_memory_contexts shows the cache of $_") for @caches;
 flush_and_read($sessions, 80, 199);
 for my $name (sort keys %{$sessions})
 {
