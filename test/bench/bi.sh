@@ -37,7 +37,7 @@ if [ -n "${RELEASE:-}" ]; then
 	if [ ! -e "$release/built" ]; then
 		mkdir -p "$release"
 		git archive "$(sed -n "s/^$RELEASE //p" test/upgrade/releases)" | tar -xf - -C "$release" &&
-			MAKEFLAGS='' make -s -j2 -C "$release" stage >&2 && touch "$release/built" || exit 1
+			MAKEFLAGS='' COPT='-std=gnu11 -w' make -s -j2 -C "$release" stage >&2 && touch "$release/built" || exit 1
 	fi
 	servers+=("$release/test/tools/server.sh")
 fi

@@ -74,6 +74,10 @@ class Machine:
             multiprocessing.Process(target=sample, args=(theirs, real[-1]), daemon=True).start()
         os.sched_setaffinity(0, self.engine_cores)
 
+    def close(self) -> None:
+        if self.simulated:
+            self.requests.send(None)
+
     def time(self, pid: int, work: Callable[[], object]) -> Time:
         cpu_clock = (~pid << 3) | 2
         if self.simulated:

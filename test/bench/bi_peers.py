@@ -126,7 +126,7 @@ def cores(choice: Choice, database: Database, o: argparse.Namespace, failures: l
     os.sched_setaffinity(0, o.all_cores)
     machine = Machine(CORES)
     ratios = {}
-    with closing(LoadedDuckDB(files)) as peer, closing(machine.session(database, path, o.timeout)) as ours:
+    with closing(machine), closing(LoadedDuckDB(files)) as peer, closing(machine.session(database, path, o.timeout)) as ours:
         peer.db.execute(f"SET threads = 1; SET threads = {CORES}")  # new threads take the process's cores
         for number, query in choice.queries.items():
             peer_query = choice.peer_queries[number]
