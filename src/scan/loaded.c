@@ -153,7 +153,7 @@ bf_scan_loaded(BfArena *a, const BfIceTable *t, const BfIceLoaded *load, const B
 	BF_NEW(a, r->cols, columns->n_fields, err);
 	BF_NEW(a, r->parts, columns->n_fields, err);
 	r->lasting = a;
-	r->base = (BfReader){next_batch, file_name};
+	r->base = (BfReader){.next = next_batch, .name = file_name};
 	r->table = t;
 	r->load = load;
 	r->file = load->files;
