@@ -91,8 +91,8 @@ typedef struct Finder
 static BfStatus
 take_sample(const Finder *f, uint8_t delimiter, int32_t most, BfiSample *s, BfError *err)
 {
-	const BfiDialect d = {delimiter, f->options->quote, f->options->escape, false,
-						  f->options->lines.comment};
+	const BfiDialect d = {delimiter, f->options->quote,			f->options->escape,
+						  false,	 f->options->lines.comment, false};
 	const uint8_t *p = f->in->pos;
 	int32_t n_cells = 0;
 
