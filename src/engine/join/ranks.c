@@ -24,20 +24,39 @@ call_for_texts(const BfJoinRanks *r, BfOwnerCall call, void *arg, BfError *err)
 															 : call(arg, err);
 }
 
-/* A text of the table has an odd rank, and any other lies between two of those. */
+/* Returns how many texts of the table would be less than the text, if they were ordered by bytes. */
+static uint32_t
+guess_place(const BfJoinRanks *r, BfView text)
+{
+	uint32_t low = 0;
+
+	for (uint32_t high = r->n_texts; low < high;)
+	{
+		const uint32_t middle = low + (high - low) / 2;
+		const bool is_less = bf_view_compare(r->texts[middle], text) < 0;
+
+		*(is_less ? &low : &high) = middle + is_less;
+	}
+	return low;
+}
+
+/* A text of the table has an odd rank, and any other lies between two of those. A collation is slow
+ * and mostly agrees with the bytes, so the search begins on both sides of their guess. */
 static BfStatus
 rank_text(const BfJoinRanks *r, BfView text, int64_t *rank, BfError *err)
 {
+	const uint32_t guess = guess_place(r, text);
 	uint32_t low = 0;
 	uint32_t high = r->n_texts;
 	int order = 1;
 
 	while (low < high && order != 0)
 	{
-		const uint32_t middle = low + (high - low) / 2;
+		const uint32_t next = low <= guess && guess <= high ? BF_MIN(guess, high - 1)
+															: low + (high - low) / 2;
 
-		BF_TRY(compare(r, r->texts[middle], text, &order, err));
-		*(order <= 0 ? &low : &high) = middle + (order <= 0);
+		BF_TRY(compare(r, r->texts[next], text, &order, err));
+		*(order <= 0 ? &low : &high) = next + (order <= 0);
 	}
 	*rank = 2 * (int64_t) low - (order == 0);
 	return BF_OK;
