@@ -24,20 +24,22 @@ call_for_texts(const BfJoinRanks *r, BfOwnerCall call, void *arg, BfError *err)
 															 : call(arg, err);
 }
 
-/* Returns how many texts of the table would be less than the text, if they were ordered by bytes. */
+static uint64_t
+word_of(const BfJoinRanks *r, BfView text)
+{
+	return bf_order_text_word(text, BF_MIN(r->n_common_bytes, text.len));
+}
+
+/* Returns about how many texts of the table would come before the text in the order of bytes. */
 static uint32_t
 guess_place(const BfJoinRanks *r, BfView text)
 {
-	uint32_t low = 0;
+	const uint64_t word = word_of(r, text);
+	uint32_t place = 0;
 
-	for (uint32_t high = r->n_texts; low < high;)
-	{
-		const uint32_t middle = low + (high - low) / 2;
-		const bool is_less = bf_view_compare(r->texts[middle], text) < 0;
-
-		*(is_less ? &low : &high) = middle + is_less;
-	}
-	return low;
+	for (uint32_t n = r->n_texts; n > 1; n -= n / 2)
+		place += r->words[place + n / 2] < word ? n / 2 : 0;
+	return place + 1;
 }
 
 /* A text of the table has an odd rank, and any other lies between two of those. A collation is slow
@@ -52,8 +54,8 @@ rank_text(const BfJoinRanks *r, BfView text, int64_t *rank, BfError *err)
 
 	while (low < high && order != 0)
 	{
-		const uint32_t next = low <= guess && guess <= high ? BF_MIN(guess, high - 1)
-															: low + (high - low) / 2;
+		const uint32_t next =
+			low <= guess && guess <= high ? BF_MIN(guess, high - 1) : low + (high - low) / 2;
 
 		BF_TRY(compare(r, r->texts[next], text, &order, err));
 		*(order <= 0 ? &low : &high) = next + (order <= 0);
@@ -97,6 +99,25 @@ list_sorted_texts(void *listing, BfError *err)
 }
 
 static BfStatus
+list_words(BfJoinRanks *r, BfArena *a, BfError *err)
+{
+	r->n_common_bytes = r->n_texts > 0 ? r->texts[0].len : 0;
+	for (uint32_t i = 1; i < r->n_texts; i++)
+	{
+		const BfView text = r->texts[i];
+		uint32_t n = 0;
+
+		while (n < BF_MIN(r->n_common_bytes, text.len) && text.ptr[n] == r->texts[0].ptr[n])
+			n++;
+		r->n_common_bytes = n;
+	}
+	BF_NEW_RAW(a, r->words, r->n_texts, err);
+	for (uint32_t i = 0; i < r->n_texts; i++)
+		r->words[i] = word_of(r, r->texts[i]);
+	return BF_OK;
+}
+
+static BfStatus
 list_texts(BfJoinRanks *r, const BfJoinTable *t, int32_t lane, const uint32_t **places,
 		   BfError *err)
 {
@@ -111,7 +132,7 @@ list_texts(BfJoinRanks *r, const BfJoinTable *t, int32_t lane, const uint32_t **
 	BF_TRY(call_for_texts(r, list_sorted_texts, &l, err));
 	bf_orderer_release(orderer);
 	*places = l.places;
-	return BF_OK;
+	return list_words(r, t->arena, err);
 }
 
 /* The index ----------------------------------------------------------------------------------- */

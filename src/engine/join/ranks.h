@@ -26,6 +26,8 @@ struct BfJoinRanks
 	int64_t greatest;
 	BfView *texts; /* the column's distinct BYTES, ascending */
 	uint32_t n_texts;
+	uint32_t n_common_bytes; /* with which all of them begin */
+	uint64_t *words;		 /* by text: its next bytes, as in bf_order_text_word */
 };
 
 /*
