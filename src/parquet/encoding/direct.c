@@ -40,16 +40,28 @@ width_of(const BfiValues *v)
 	return bf_load32le(section_of(v) + 8);
 }
 
+static int64_t
+least_of(const BfiValues *v)
+{
+	return (int64_t) bf_load64le(section_of(v));
+}
+
+static bool
+is_wide(const BfiValues *v)
+{
+	return bf_load32le(section_of(v) + 12) == sizeof(int64_t);
+}
+
 /* Makes values of the n distances in v->scratch. */
 static void
 add_least(const BfiValues *v, int32_t n, void *out)
 {
 	typedef uint32_t Four __attribute__((vector_size(16), aligned(1), may_alias));
-	const int64_t least = (int64_t) bf_load64le(section_of(v));
+	const int64_t least = least_of(v);
 	const uint32_t *distances = v->scratch;
 	size_t i = 0;
 
-	if (bf_load32le(section_of(v) + 12) == sizeof(int64_t))
+	if (is_wide(v))
 	{
 		bf_kernels()->widen((const int32_t *) distances, n, least, out);
 		return;
@@ -66,13 +78,16 @@ decode_integers(BfiValues *v, int32_t n, void *out, BfError *err)
 {
 	const uint8_t *packed = section_of(v) + INTEGERS_HEAD_BYTES;
 	const size_t done = (size_t) (v->n - v->left);
+	const bool are_values = least_of(v) == 0 && !is_wide(v);
+	uint32_t *distances = are_values ? out : v->scratch;
 
 	(void) err;
 	if (width_of(v) == 32)
-		memcpy(v->scratch, packed + done * 4, (size_t) n * 4);
+		memcpy(distances, packed + done * 4, (size_t) n * 4);
 	else
-		bfi_unpack32(packed, done * width_of(v), width_of(v), v->scratch, (uint32_t) n);
-	add_least(v, n, out);
+		bfi_unpack32(packed, done * width_of(v), width_of(v), distances, (uint32_t) n);
+	if (!are_values)
+		add_least(v, n, out);
 	return BF_OK;
 }
 
@@ -180,6 +195,9 @@ make_integers(BfArena *a, const BfiDirectSource *from, bool has_codes, BfiDirect
 		(has_codes && width > from->section.ptr[0] + (uint32_t) CODE_GROWTH_MAX))
 		return BF_OK;
 	width = width > QUICK_WIDTH_MAX ? 32 : width;
+	/* Distances from 0 need no addition. */
+	if (least > 0 && greatest >> BF_MIN(width, 31) == 0)
+		least = 0;
 	BF_NEW(a, distances, n_packed, err);
 	BF_NEW_RAW(a, bytes, INTEGERS_HEAD_BYTES + n_packed / 8 * width + BFI_PACK_SLACK, err);
 	bf_kernels()->narrow(wide, from->n, least, distances);

@@ -1,8 +1,8 @@
 /*
  * parquet/encoding/direct.h: forms of a values section in which any value is found by its number.
  *
- *     INTEGERS   i64 the least value, u32 a width, u32 the bytes of a value, then each value's
- *                distance from the least in so many bits
+ *     INTEGERS   i64 a lower bound, u32 a width, u32 the bytes of a value, then each value's
+ *                distance from the bound in so many bits
  *     TEXTS      u32 the start of each value and the end of the last, then their bytes
  *
  * The page cache stores pages so. No file has these forms, and their bytes are trusted.
