@@ -90,6 +90,17 @@ SELECT failure('SELECT sum(id / k) FROM t');
 SELECT failure('SELECT sum(name::int) FROM t');
 SELECT how('SELECT sum(id / k), count(CASE WHEN k < 0 THEN name::int END) FROM t WHERE k + 0 <> 0');
 
+-- A text is read only for the rows that earlier conditions have left. The first row that fails gives the error.
+CREATE FOREIGN TABLE texts (a text, b text) SERVER rvec;
+INSERT INTO texts SELECT CASE g WHEN 9 THEN 'later' ELSE (g % 7)::text END, CASE g WHEN 5 THEN 'earlier' ELSE g::text END FROM generate_series(1, 50000) g;
+SELECT rows FROM bifang.commit('texts');
+SELECT rows FROM bifang.optimize('texts');
+SELECT substring(l FROM 'pages=\d+') FROM unnest('{%none%,%1%}'::text[]) pattern,
+	plan_lines(format($$SELECT count(*) FROM texts WHERE a LIKE %L AND b NOT LIKE '%%1%%'$$, pattern), true, 'Parquet Read', 'I/O') l;
+SELECT how($$SELECT count(*) FROM texts WHERE a LIKE '%3%' AND b LIKE '%1%' AND a <> b$$);
+SELECT failure('SELECT count(*) FROM texts WHERE a::int >= 0 AND b::int >= 0');
+SELECT count(*) FROM (SELECT FROM texts WHERE a::int >= 0 AND b::int >= 0 LIMIT 4) first_rows;
+
 -- Columns that are declared as something else are checked as always.
 SET bifang.create_on_ddl = off;
 CREATE DOMAIN small AS int CHECK (VALUE < 99);
@@ -247,7 +258,7 @@ SELECT answer(q) = plain(q) FROM unnest('{"SELECT name, sum(price) FROM parent G
 SET parallel_tuple_cost = 0;
 SELECT substring(l FROM 'Parallel|Pruned') FROM plan_lines('SELECT * FROM long ORDER BY id, k LIMIT 3', true, 'Parallel|Pruned') l;
 
-SELECT count(bifang.drop_table('rvec', 'rvec', t, true)) FROM unnest('{t,u,spread,long,sparse,ordered,names}'::text[]) t;
+SELECT count(bifang.drop_table('rvec', 'rvec', t, true)) FROM unnest('{t,u,spread,long,sparse,ordered,names,texts}'::text[]) t;
 CALL sweep();
 DROP SCHEMA rvec CASCADE;
 DROP SERVER rvec CASCADE;

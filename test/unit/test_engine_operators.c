@@ -257,6 +257,7 @@ typedef struct Scan
 {
 	BfScanSupply supply;
 	BfScanning how;
+	BfScanTest tests[2];
 	TestTable table;
 	BfFeedRule rules[TEST_LANES_MAX];
 	uint64_t seed;
@@ -422,8 +423,9 @@ test_scan(const TestTable *t)
 	for (int32_t i = 0; i < t->n_lanes; i++)
 		s->rules[i] = (BfFeedRule){test_one_in(6) ? 0 : UINT64_MAX, INT64_MIN, INT64_MAX,
 								   .kind = t->kinds[i], .vector = i};
-	s->how = (BfScanning){&s->supply, shape_of(&s->table), t->n_lanes - test_below(2), f->what,
-						  &f->lane,	  .n_tested = 1};
+	s->tests[0] = s->tests[1] = (BfScanTest){f->what, &f->lane, 1};
+	s->how = (BfScanning){&s->supply, shape_of(&s->table), t->n_lanes - test_below(2), s->tests,
+						  .n_tests = 1 + test_below(2)};
 	copy_kinds(&node->rows, t, s->how.n_outputs);
 	node->in_order = TEST_ALL_LANES;
 	for (int32_t i = 0; i < t->n; i++)

@@ -22,10 +22,10 @@ typedef struct State
 	BfState state;
 	const Scan *scan;
 	BfFeed *feed;
-	BfEvaluator *evaluator;
-	BfArena *bytes;		   /* of converted values */
-	bool *loaded;		   /* by input */
-	BfiKnownTexts **known; /* by input; NULL until it is needed */
+	BfEvaluator **evaluators; /* by test */
+	BfArena *bytes;			  /* of converted values */
+	bool *loaded;			  /* by input */
+	BfiKnownTexts **known;	  /* by input; NULL until it is needed */
 	BfTask *task;
 	const BfBatch *batch;				 /* the reader's */
 	uint64_t pending[BF_VALIDITY_WORDS]; /* its rows that are still to be given */
@@ -70,8 +70,10 @@ begin(BfOperator *op, BfState *state, BfError *err)
 	BF_NEW(state->arena, s->loaded, scan->how.inputs.n_lanes, err);
 	BF_NEW(state->arena, s->known, scan->how.inputs.n_lanes, err);
 	BF_TRY(bf_arena_child(state->arena, "converted values", SIZE_MAX, &s->bytes, err));
-	if (scan->how.test.has_condition)
-		BF_TRY(bf_evaluator_new(state->arena, &scan->how.test, &op->count, &s->evaluator, err));
+	BF_NEW(state->arena, s->evaluators, scan->how.n_tests, err);
+	for (int32_t i = 0; i < scan->how.n_tests; i++)
+		BF_TRY(bf_evaluator_new(state->arena, &scan->how.tests[i].condition, &op->count,
+								&s->evaluators[i], err));
 	return bf_feed_new(state->arena, NULL, scan->rules, scan->how.inputs.n_lanes, &s->feed, err);
 }
 
@@ -270,11 +272,11 @@ make_chunk(State *s, BfOperator *op, BfError *err)
 	feed_selected(s, true);
 	s->n_fetched = s->chunk.n_selected;
 	BF_TRY(apply_filters(s, op, err));
-	if (s->evaluator != NULL && s->chunk.n_selected > 0)
+	for (int32_t i = 0; i < how->n_tests && s->chunk.n_selected > 0; i++)
 	{
-		BF_TRY(load(s, how->tested, how->n_tested, err));
+		BF_TRY(load(s, how->tests[i].inputs, how->tests[i].n_inputs, err));
 		if (!s->too_large)
-			BF_TRY(bf_evaluate(s->evaluator, &s->chunk, NULL, err));
+			BF_TRY(bf_evaluate(s->evaluators[i], &s->chunk, NULL, err));
 	}
 	return s->chunk.n_selected > 0 ? load(s, s->scan->outputs, how->n_outputs, err) : BF_OK;
 }
@@ -296,7 +298,8 @@ read_batch(State *s, BfError *err)
 	BfScanSplit *split = s->task->data;
 
 	s->scan->how.supply->narrow(s->scan->how.supply, split);
-	s->defers = split->reader->defer != NULL && (s->scan->op.n_filters > 0 || s->evaluator != NULL);
+	s->defers =
+		split->reader->defer != NULL && (s->scan->op.n_filters > 0 || s->scan->how.n_tests > 0);
 	if (s->defers && split->rows == 0)
 		split->reader->defer(split->reader);
 	BF_TRY(split->reader->next(split->reader, &s->batch, err));
@@ -337,7 +340,9 @@ next(BfOperator *op, BfState *state, BfTask *task, const BfChunk **out, BfError 
 	State *s = (State *) state;
 	int32_t n;
 
-	BF_TRY(bf_evaluator_check(s->evaluator, err));
+	/* A test sees only the rows before the one at which an earlier test has failed. */
+	for (int32_t i = s->scan->how.n_tests - 1; i >= 0; i--)
+		BF_TRY(bf_evaluator_check(s->evaluators[i], err));
 	s->task = task;
 	if (s->n_pending == 0)
 		BF_TRY(read_batch(s, err));

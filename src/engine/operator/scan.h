@@ -1,7 +1,7 @@
 /*
  * engine/operator/scan.h: a source of the rows of readers (read/reader.h).
  *
- *   batch -> runtime filters -> condition -> the other columns
+ *   batch -> runtime filters -> each test -> the other columns
  *
  * Each step makes lanes only of its own columns, and only for the rows that are left. A reader
  * that can do so decodes a column only then.
@@ -44,15 +44,22 @@ typedef struct BfCountedRows
 	_Atomic int64_t *nulls;
 } BfCountedRows;
 
+/* A part of a scan's condition. */
+typedef struct BfScanTest
+{
+	BfEvaluation condition; /* over all inputs of the scan */
+	const int32_t *inputs;	/* those that it reads */
+	int32_t n_inputs;
+} BfScanTest;
+
 /* The columns and the condition of a scan. All pointers are borrowed. */
 typedef struct BfScanning
 {
 	BfScanSupply *supply;
 	BfShape inputs; /* all columns that the scan loads; the first n_outputs are its output */
 	int32_t n_outputs;
-	BfEvaluation test;	   /* the filter condition, over the columns of `inputs` */
-	const int32_t *tested; /* the input columns that `test` reads */
-	int32_t n_tested;
+	const BfScanTest *tests;
+	int32_t n_tests;
 	BfCountedRows *unseen; /* receives the rows that readers only count; may be NULL */
 	/* Each output's index in unseen->nulls; -1: NULLs are not counted. */
 	const int32_t *unseen_numbers;

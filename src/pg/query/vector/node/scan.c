@@ -82,18 +82,50 @@ new_supply(const BifangFragment *f, PlanState *ps, const List *columns, BifangCa
 												  .choice = cache != NULL ? &cache->choice : NULL});
 }
 
-static void
-set_test(const BifangFragment *f, List *conditions, BfScanning *how)
+static BfScanTest
+new_test(const BifangFragment *f, List *conditions)
 {
-	List *resolved = bifang_fragment_resolve(f, conditions);
-	const Bitmapset *fields = bifang_columns_of(resolved, 0, NULL);
+	const Bitmapset *fields = bifang_columns_of(conditions, 0, NULL);
 	List *lanes = NIL;
 
 	for (int i = -1; (i = bms_next_member(fields, i)) >= 0;)
 		lanes = lappend_int(lanes, ((BifangField *) list_nth(f->fields, i - 1))->lane);
-	how->test = bifang_evaluation(f, resolved, NIL, &(List *){NIL});
-	how->tested = bifang_numbers_of(lanes);
-	how->n_tested = list_length(lanes);
+	return (BfScanTest){bifang_evaluation(f, conditions, NIL, &(List *){NIL}),
+						bifang_numbers_of(lanes), list_length(lanes)};
+}
+
+static bool
+has_bytes(const BifangFragment *f, const Bitmapset *fields)
+{
+	for (int i = -1; (i = bms_next_member(fields, i)) >= 0;)
+		if (((BifangField *) list_nth(f->fields, i - 1))->form.kind == BF_LANE_BYTES)
+			return true;
+	return false;
+}
+
+/* Texts are slow to load, so a condition that needs another one begins a new test. */
+static void
+set_tests(const BifangFragment *f, List *conditions, BfScanning *how)
+{
+	BfScanTest *tests = palloc((Size) list_length(conditions) * sizeof *tests);
+	Bitmapset *loaded = NULL;
+	List *together = NIL;
+
+	bifang_foreach (Node, condition, (List *) bifang_fragment_resolve(f, conditions))
+	{
+		const Bitmapset *fields = bifang_columns_of(list_make1(condition), 0, NULL);
+
+		if (together != NIL && has_bytes(f, bms_difference(fields, loaded)))
+		{
+			tests[how->n_tests++] = new_test(f, together);
+			together = NIL;
+		}
+		together = lappend(together, condition);
+		loaded = bms_add_members(loaded, fields);
+	}
+	if (together != NIL)
+		tests[how->n_tests++] = new_test(f, together);
+	how->tests = tests;
 }
 
 /* Each column that is needed must be one of the table's own. */
@@ -209,7 +241,7 @@ bifang_build_scan(BifangNode *n, PlanState *ps, const BifangNodeDemands *place,
 	add_columns(f, table, bifang_columns_of(first, 0, NULL), &columns, scan, first);
 	how.inputs = bifang_fragment_shape(f);
 	how.supply = new_supply(f, ps, columns, cache);
-	set_test(f, first, &how);
+	set_tests(f, first, &how);
 	if (want.footers != NULL && ps->plan->qual == NIL && n_columns == table->natts + 1)
 		use_footers(f, targets, want.footers, bifang_scan_use(scan), &how);
 	BIFANG_CALL(bf_scan_new, n->engine->core, &how, &f->op);
