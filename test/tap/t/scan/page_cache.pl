@@ -95,4 +95,13 @@ ok($node->poll_query_until('postgres', $is_empty), 'a lower limit holds too');
 $node->stop;
 ok(!-e $file, 'a shutdown removes the file');
 
+$node->append_conf('postgresql.conf', 'bifang.shared_page_cache = -1');
+$node->start;
+is(sql("$query;" x 2) . pages($query), "$answer\n${answer}cached", 'a new start fills it again');
+open my $deleted, '<', $file or die "$file: $!\n";
+unlink $file;
+is(sql($query) . pages($query), "${answer}decompressed", 'a deleted file is not used');
+is(int((stat $deleted)[12] / 2048), 0, 'and gives its room back');
+close $deleted or die "$file: $!\n";
+
 done_testing();
