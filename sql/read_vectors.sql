@@ -100,6 +100,16 @@ SELECT substring(l FROM 'pages=\d+') FROM unnest('{%none%,%1%}'::text[]) pattern
 SELECT how($$SELECT count(*) FROM texts WHERE a LIKE '%3%' AND b LIKE '%1%' AND a <> b$$);
 SELECT failure('SELECT count(*) FROM texts WHERE a::int >= 0 AND b::int >= 0');
 SELECT count(*) FROM (SELECT FROM texts WHERE a::int >= 0 AND b::int >= 0 LIMIT 4) first_rows;
+-- That also holds if the rows before it are too large for one chunk.
+CREATE FOREIGN TABLE large (id int, a text, j jsonb) SERVER rvec;
+INSERT INTO large SELECT g, CASE g WHEN 20 THEN 'bad' ELSE g::text END, jsonb_build_object('p', repeat('y', CASE WHEN g < 20 THEN 1000000 ELSE 1 END) || g)
+	FROM generate_series(1, 40000) g;
+SELECT rows FROM bifang.commit('large');
+SELECT rows FROM bifang.optimize('large');
+SELECT how('SELECT count(*) FROM (SELECT id FROM large WHERE a::int > 0 AND length(j::text) > 3 LIMIT 19) s JOIN large USING (id)') ~ '^same; Vector';
+SELECT how('SELECT count(j) FROM (SELECT id, j FROM large WHERE a::int > 0 LIMIT 3) s JOIN (SELECT id FROM large) o USING (id)') ~ '^same; Vector';
+SELECT failure('SELECT count(*) FROM large WHERE a::int > 0 AND 1 / (length(j::text) - 1000011) > 5');
+SELECT failure('SELECT count(*) FROM large WHERE a::int > 0 AND length(j::text) > 3');
 
 -- Columns that are declared as something else are checked as always.
 SET bifang.create_on_ddl = off;
@@ -258,7 +268,7 @@ SELECT answer(q) = plain(q) FROM unnest('{"SELECT name, sum(price) FROM parent G
 SET parallel_tuple_cost = 0;
 SELECT substring(l FROM 'Parallel|Pruned') FROM plan_lines('SELECT * FROM long ORDER BY id, k LIMIT 3', true, 'Parallel|Pruned') l;
 
-SELECT count(bifang.drop_table('rvec', 'rvec', t, true)) FROM unnest('{t,u,spread,long,sparse,ordered,names,texts}'::text[]) t;
+SELECT count(bifang.drop_table('rvec', 'rvec', t, true)) FROM unnest('{t,u,spread,long,sparse,ordered,names,texts,large}'::text[]) t;
 CALL sweep();
 DROP SCHEMA rvec CASCADE;
 DROP SERVER rvec CASCADE;

@@ -52,6 +52,15 @@ bf_evaluator_check(const BfEvaluator *v, BfError *err)
 	return BF_ERR_VALUE;
 }
 
+bool
+bf_evaluator_take_error(BfEvaluator *v, BfError *err)
+{
+	const bool has_failed = bf_evaluator_check(v, err) != BF_OK;
+
+	v->failed = false;
+	return has_failed;
+}
+
 static BfStatus
 store_results(BfEvaluator *v, int32_t row, BfError *err)
 {

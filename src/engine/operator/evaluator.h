@@ -53,5 +53,7 @@ extern int32_t bf_evaluator_resume_row(const BfEvaluator *v);
  * chunk.
  */
 extern BfStatus bf_evaluator_check(const BfEvaluator *v, BfError *err) BF_MUST_CHECK;
+/* For a caller that raises the deferred error itself: moves it to *err, if there is one. */
+extern bool bf_evaluator_take_error(BfEvaluator *v, BfError *err);
 
 #endif

@@ -33,11 +33,13 @@ typedef struct State
 	int32_t n_pending;
 	int32_t rows_max; /* of a chunk; less where converted values are large */
 	bool too_large;
-	bool defers;	   /* the reader may have left vectors unread */
-	int32_t n_fetched; /* the chunk had so many rows when `pending` was last narrowed to them */
-	BfBatch narrowed;  /* the batch with the rows of the feed */
+	bool defers;		/* the reader may have left vectors unread */
+	int32_t n_narrowed; /* the chunk had so many rows when `pending` was last narrowed to them */
+	BfBatch narrowed;	/* the batch with the rows of the feed */
 	uint64_t selected[BF_VALIDITY_WORDS];
 	BfChunk chunk;
+	bool has_failed; /* the row behind the pending ones has this error */
+	BfError error;
 } State;
 
 static BfStatus
@@ -174,8 +176,21 @@ draw(State *s, int32_t input)
 	return true;
 }
 
-/* Reads deferred vectors for the rows that can still be given. A chunk that proves too large is
- * made again, so the rows that it has dropped must stay dropped. */
+/* A chunk that proves too large is made again, so the rows that it has dropped must stay dropped.
+ */
+static void
+narrow_pending(State *s)
+{
+	if (s->n_narrowed == s->chunk.n_selected)
+		return;
+	bf_feed_rows_in_batch(s->feed, s->chunk.rows, s->pending);
+	for (int32_t w = 0; w < BF_VALIDITY_WORDS; w++)
+		s->pending[w] |= s->later[w];
+	s->n_pending = bf_validity_count(s->pending, s->batch->n_rows);
+	s->n_narrowed = s->chunk.n_selected;
+}
+
+/* Reads deferred vectors for the rows that can still be given. */
 static BfStatus
 fetch(State *s, int32_t first, int32_t end, BfError *err)
 {
@@ -183,14 +198,7 @@ fetch(State *s, int32_t first, int32_t end, BfError *err)
 
 	if (!s->defers)
 		return BF_OK;
-	if (s->n_fetched != s->chunk.n_selected)
-	{
-		bf_feed_rows_in_batch(s->feed, s->chunk.rows, s->pending);
-		for (int32_t w = 0; w < BF_VALIDITY_WORDS; w++)
-			s->pending[w] |= s->later[w];
-		s->n_pending = bf_validity_count(s->pending, s->batch->n_rows);
-		s->n_fetched = s->chunk.n_selected;
-	}
+	narrow_pending(s);
 	for (int32_t column = first; column < end; column++)
 		BF_TRY(reader->fetch(reader, column, s->pending, err));
 	return BF_OK;
@@ -270,13 +278,20 @@ make_chunk(State *s, BfOperator *op, BfError *err)
 	bf_arena_reset(s->bytes);
 	s->too_large = false;
 	feed_selected(s, true);
-	s->n_fetched = s->chunk.n_selected;
+	s->n_narrowed = s->chunk.n_selected;
 	BF_TRY(apply_filters(s, op, err));
 	for (int32_t i = 0; i < how->n_tests && s->chunk.n_selected > 0; i++)
 	{
 		BF_TRY(load(s, how->tests[i].inputs, how->tests[i].n_inputs, err));
-		if (!s->too_large)
-			BF_TRY(bf_evaluate(s->evaluators[i], &s->chunk, NULL, err));
+		if (s->too_large)
+			return BF_OK;
+		BF_TRY(bf_evaluate(s->evaluators[i], &s->chunk, NULL, err));
+		/* No row behind a failing one is tested again, so a further error is an earlier row's. */
+		if (bf_evaluator_take_error(s->evaluators[i], &s->error))
+		{
+			s->has_failed = true;
+			memset(s->later, 0, sizeof s->later);
+		}
 	}
 	return s->chunk.n_selected > 0 ? load(s, s->scan->outputs, how->n_outputs, err) : BF_OK;
 }
@@ -340,9 +355,11 @@ next(BfOperator *op, BfState *state, BfTask *task, const BfChunk **out, BfError 
 	State *s = (State *) state;
 	int32_t n;
 
-	/* A test sees only the rows before the one at which an earlier test has failed. */
-	for (int32_t i = s->scan->how.n_tests - 1; i >= 0; i--)
-		BF_TRY(bf_evaluator_check(s->evaluators[i], err));
+	if (s->has_failed && s->n_pending == 0)
+	{
+		*err = s->error;
+		return BF_ERR_VALUE;
+	}
 	s->task = task;
 	if (s->n_pending == 0)
 		BF_TRY(read_batch(s, err));
@@ -355,6 +372,7 @@ next(BfOperator *op, BfState *state, BfTask *task, const BfChunk **out, BfError 
 	BF_TRY(make_chunk(s, op, err));
 	if (s->too_large)
 	{
+		narrow_pending(s);
 		s->rows_max = (n + 1) / 2;
 		return BF_OK;
 	}
