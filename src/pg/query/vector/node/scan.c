@@ -107,6 +107,7 @@ has_bytes(const BifangFragment *f, const Bitmapset *fields)
 static void
 set_tests(const BifangFragment *f, List *conditions, BfScanning *how)
 {
+	const bool is_late = (bifang_prune_flags() & BF_PRUNE_LATE) != 0;
 	BfScanTest *tests = palloc((Size) list_length(conditions) * sizeof *tests);
 	Bitmapset *loaded = NULL;
 	List *together = NIL;
@@ -115,7 +116,7 @@ set_tests(const BifangFragment *f, List *conditions, BfScanning *how)
 	{
 		const Bitmapset *fields = bifang_columns_of(list_make1(condition), 0, NULL);
 
-		if (together != NIL && has_bytes(f, bms_difference(fields, loaded)))
+		if (is_late && together != NIL && has_bytes(f, bms_difference(fields, loaded)))
 		{
 			tests[how->n_tests++] = new_test(f, together);
 			together = NIL;
