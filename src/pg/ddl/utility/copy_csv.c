@@ -18,6 +18,9 @@ bifang_utility_copy_csv(const BifangUtility *u, CopyStmt *stmt)
 	const bool unloads = !stmt->is_from && bifang_unload_may_take_csv(stmt);
 	int64 rows = -1;
 
+	/* A hook inside ours would see a statement without rows. */
+	if (u->next != standard_ProcessUtility)
+		return false;
 	if (unloads)
 		rows = bifang_unload_csv(stmt, u->text, pass_statement, u);
 	else if (stmt->is_from && OidIsValid(bifang_utility_table(stmt->relation)))

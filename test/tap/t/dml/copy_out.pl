@@ -94,4 +94,17 @@ sql('COMMIT');
 finish_script($export);
 is(sql("TRUNCATE rewritten; COPY rewritten FROM '$dir/out' (FORMAT parquet); SELECT sum(a) FROM rewritten"), 6, 'an export that has waited for a rewrite has the rows');
 
+# ---- beside another module's hook
+
+for my $case ([ 'bifang_fdw, pg_stat_statements' => 9871 ], [ 'pg_stat_statements, bifang_fdw' => 0 ])
+{
+	my ($libraries, $in_chunks) = @{$case};
+	$node->append_conf('postgresql.conf', "shared_preload_libraries = '$libraries'");
+	$node->restart;
+	$node->safe_psql('postgres', 'CREATE EXTENSION IF NOT EXISTS pg_stat_statements; SELECT pg_stat_statements_reset()');
+	is((copied("COPY lake (id) TO '$dir/out' (FORMAT csv)", q{}))[1], $in_chunks, "rows in chunks with $libraries");
+	$node->safe_psql('postgres', "BEGIN; COPY lake (id) FROM '$dir/out' (FORMAT csv); ROLLBACK");
+	is($node->safe_psql('postgres', q{SELECT array_agg(rows) FROM pg_stat_statements WHERE query LIKE 'COPY lake%'}), '{9871,9871}', '... which counts the rows of both directions');
+}
+
 done_testing();
