@@ -357,6 +357,7 @@ run_utility(PlannedStmt *planned, const char *text, bool is_read_only,
 			DestReceiver *dest, QueryCompletion *completion)
 {
 	const BifangUtility u = {.next = next_utility != NULL ? next_utility : standard_ProcessUtility,
+							 .next_is_module = next_utility != NULL,
 							 .planned = planned,
 							 .text = text,
 							 .context = context,

@@ -19,7 +19,7 @@ bifang_utility_copy_csv(const BifangUtility *u, CopyStmt *stmt)
 	int64 rows = -1;
 
 	/* A hook inside ours would see a statement without rows. */
-	if (u->next != standard_ProcessUtility)
+	if (u->next_is_module)
 		return false;
 	if (unloads)
 		rows = bifang_unload_csv(stmt, u->text, pass_statement, u);

@@ -12,6 +12,7 @@
 typedef struct BifangUtility
 {
 	ProcessUtility_hook_type next;
+	bool next_is_module; /* `next` is another module's hook, and not the server's own */
 	const PlannedStmt *planned;
 	const char *text;
 	ProcessUtilityContext context;
