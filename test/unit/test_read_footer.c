@@ -47,6 +47,7 @@ TEST(exec_footer_cache)
 	int64_t rows[2];
 	bool found;
 
+	host->clock_us = test_host()->now_us(test_host());
 	REQUIRE_OK(bf_footer_cache_new(test_host(), 1 << 20, &c, &test_err));
 	for (int i = 0; i < 2; i++)
 	{
