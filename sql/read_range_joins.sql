@@ -98,6 +98,12 @@ SELECT try('SELECT r.id, e.id FROM r JOIN e ON e.id >= n - 1 AND e.id <= n / div
 SELECT try('SELECT r.id, e.id FROM r JOIN e ON e.id >= n / divisor WHERE e.k + 1 = 0');
 SELECT try('SELECT r.id, e.id FROM e LEFT JOIN r ON e.k <> 0 AND r.id BETWEEN e.id / e.k AND e.id / e.k + 1');
 
+-- The errors of bounds that were dropped leave no memory behind.
+BEGIN;
+SELECT try('SELECT a.id FROM e a LEFT JOIN r ON a.k = 1 AND r.id BETWEEN a.id / (a.k % 2) AND a.id / (a.k % 2) + 1');
+SELECT sum(total_bytes) < 200000 AS is_small FROM pg_backend_memory_contexts WHERE name IN ('TopTransactionContext', 'bifang error');
+COMMIT;
+
 -- Rescans with a parameter in a bound, and a subquery among the conditions.
 SELECT try('SELECT (SELECT count(*) FROM r JOIN e ON e.id BETWEEN r.id * 9 AND r.id * 9 + x) FROM generate_series(1, 3) x');
 SELECT try('SELECT r.id, e.id FROM r JOIN e ON ts BETWEEN since AND since + interval ''1 hour'' AND (e.id = r.id OR e.k IN (SELECT k + 1 FROM r))');

@@ -1,6 +1,8 @@
 # COPY FROM in CSV is parsed in blocks, and means what it means for a heap table: the same rows, count and error with its line.
 use strict;
 use warnings;
+use IO::Select;
+use IO::Socket::UNIX;
 use PostgreSQL::Test::Utils;
 use Test::More;
 use Lake;
@@ -179,5 +181,32 @@ for my $role (qw(loader writer))
 	like(agrees("1,\n" x 3000, "$role lacks a privilege"), qr/^42501/x, '... and is refused');
 	sql('RESET ROLE');
 }
+
+# ---- a client that pauses
+
+# Sends one message of COPY's data and no end, which libpq would hold back. Returns the SQLSTATE of the server's error.
+sub error_after
+{
+	my ($table, $records) = @_;
+	my $socket = IO::Socket::UNIX->new(Peer => $node->host . '/.s.PGSQL.' . $node->port) or die "cannot connect: $!\n";
+	my $send = sub { my ($kind, $body) = @_; return $socket->syswrite($kind . pack('N', 4 + length $body) . $body) };
+	my $got = q{};
+	my $await = sub {
+		my ($pattern) = @_;
+		while ($got !~ $pattern && IO::Select->new($socket)->can_read($PostgreSQL::Test::Utils::timeout_default))
+		{
+			$socket->sysread($got, 8192, length $got) or last;
+		}
+		return $got =~ $pattern ? $1 : 'nothing';
+	};
+
+	$send->(q{}, pack('N', 3 << 16) . join(q{}, map { "$_\0" } user => sql('SELECT session_user'), database => 'postgres', q{}));
+	$await->(qr/(Z)\0\0\0\x05I/x);
+	$send->(Q => "COPY $table FROM STDIN (FORMAT csv)\0");
+	$send->(d => $records);
+	return $await->(qr/VERROR\0C(\w{5})\0/x);
+}
+
+is(error_after($_, "1,2026-01-01\nbad,\n"), '22P02', "an error in the first records of $_ comes before the client sends more") for qw(heap lake);
 
 done_testing();

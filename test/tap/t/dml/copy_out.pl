@@ -106,5 +106,9 @@ for my $case ([ 'bifang_fdw, pg_stat_statements' => 9871 ], [ 'pg_stat_statement
 	$node->safe_psql('postgres', "BEGIN; COPY lake (id) FROM '$dir/out' (FORMAT csv); ROLLBACK");
 	is($node->safe_psql('postgres', q{SELECT array_agg(rows) FROM pg_stat_statements WHERE query LIKE 'COPY lake%'}), '{9871,9871}', '... which counts the rows of both directions');
 }
+is($node->safe_psql('postgres', <<"SQL"), 1, "... and has the text of an export's query");
+SET pg_stat_statements.track = 'all'; SELECT FROM bifang.export_parquet(repeat(';', 20) || 'SELECT id AS exported FROM heap', '$dir/out', true);
+SELECT count(*) FROM pg_stat_statements WHERE NOT toplevel AND rows = 9871 AND query LIKE '%id AS exported FROM heap%'
+SQL
 
 done_testing();
