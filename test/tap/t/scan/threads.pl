@@ -65,7 +65,7 @@ is(join('', map { 0 + (sql("SET bifang.thread_rows_min = 1000; EXPLAIN ANALYZE S
 sql(q{CREATE FOREIGN TABLE wide (a text, b text) SERVER lake OPTIONS (verify_checksums 'false');
 	INSERT INTO wide SELECT repeat(md5((g % 3000)::text), 2), repeat(md5((-g % 3001)::text), 2) FROM generate_series(1, 30000) g;
 	SELECT bifang.commit('wide'); SELECT bifang.optimize('wide')});
-my $small = 'SET bifang.thread_rows_min = 30000;';
+my $small = 'SET bifang.thread_rows_min = 30000; SET bifang.page_cache = off;';
 my $both = q{SELECT md5(string_agg(a || b, '')) FROM wide};
 is(sql("$small $both"), sql("SET bifang.threads = off; $both"), 'pages that are decompressed side by side');
 like(sql("$small EXPLAIN ANALYZE $both"), qr/side by side=2/, '... were so');
