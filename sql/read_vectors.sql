@@ -99,6 +99,8 @@ SELECT substring(l FROM 'pages=\d+') FROM unnest('{%none%,%1%}'::text[]) pattern
 	plan_lines(format($$SELECT count(*) FROM texts WHERE a LIKE %L AND b NOT LIKE '%%1%%'$$, pattern), true, 'Parquet Read', 'I/O') l;
 SELECT how($$SELECT count(*) FROM texts WHERE a LIKE '%3%' AND b LIKE '%1%' AND a <> b$$);
 SET bifang.enable_late_materialization = off;
+SELECT substring(l FROM 'pages=\d+')
+	FROM plan_lines($$SELECT count(*) FROM texts WHERE a LIKE '%none%' AND b NOT LIKE '%1%'$$, true, 'Parquet Read', 'I/O') l;
 SELECT how($$SELECT count(*) FROM texts WHERE a LIKE '%3%' AND b LIKE '%1%' AND a <> b$$);
 RESET bifang.enable_late_materialization;
 SELECT failure('SELECT count(*) FROM texts WHERE a::int >= 0 AND b::int >= 0');
