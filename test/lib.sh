@@ -119,7 +119,7 @@ note_failed() {
 	local what
 	what=$(awk -v step="$1" '
 		/^# [a-z_0-9]+\.pl$/ { file = " " $2 }
-		/^(test .*\.\.\. FAILED|not ok|FAIL)/ { print "FAILED " step file ": " $0; left = 24; next }
+		/^(test .*\.\.\. FAILED|not ok|FAIL)/ { print "FAILED " step file ": " $0; left = /^not ok/ ? 24 : 8; next }
 		/^@@ / { left = 9 }
 		/^ok |\.\.\. ok |\) ok [0-9]|^1\.\.[0-9]|^# .* took [0-9]+ s$|^=====|^[0-9]+ passed, / { left = 0 }
 		left > 0 && NF { print "    " $0; left-- }' "$2" | head -60)
